@@ -36,6 +36,7 @@ final class AnswerStream {
     private static final long LOAD_BYTES = 1024 * 1024;
 
     private final ByteBufAllocator allocator;
+    private final boolean takesFiles;
     private final ColdReads coldReads;
     private final Consumer<Runnable> loop;
     private final LongSupplier nanoTime;
@@ -51,14 +52,17 @@ final class AnswerStream {
 
     private long diskNanos;
 
+    /// @param takesFiles whether the channel can send out of a file: TLS must see the bytes
     /// @param loop runs a task on the connection's loop, also when that has ended
     /// @param nanoTime the clock
     AnswerStream(
             ByteBufAllocator allocator,
+            boolean takesFiles,
             ColdReads coldReads,
             Consumer<Runnable> loop,
             LongSupplier nanoTime) {
         this.allocator = allocator;
+        this.takesFiles = takesFiles;
         this.coldReads = coldReads;
         this.loop = loop;
         this.nanoTime = nanoTime;
@@ -178,7 +182,7 @@ final class AnswerStream {
             written++;
             return;
         }
-        Object piece = file.next(allocator);
+        Object piece = file.next(allocator, takesFiles);
         if (piece == null) {
             load(file, onReady);
             return;

@@ -91,6 +91,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                                 share,
                                 gate,
                                 shared.allocator(),
+                                listener.tls() == null,
                                 shared.coldReads(),
                                 shared.closeLog(),
                                 shared.watches().apply(loop),

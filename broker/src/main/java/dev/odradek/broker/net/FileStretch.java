@@ -70,14 +70,15 @@ final class FileStretch {
     /// Hands out the next piece, as a message for the channel; null when that would have to wait
     /// for a disk.
     ///
+    /// @param takesFiles whether the channel can send out of a file
     /// @throws IOException when it cannot be read
-    @Nullable Object next(ByteBufAllocator allocator) throws IOException {
+    @Nullable Object next(ByteBufAllocator allocator, boolean takesFiles) throws IOException {
         int bytes = (int) Math.min(PIECE_BYTES, end - at);
         DiskFile file = records.lease().file();
         FileChannel channel = file.channel();
         boolean isLoaded = at == loadedAt;
         Object message;
-        if (channel == null || whole) {
+        if (channel == null || whole || !takesFiles) {
             message = isLoaded ? read(allocator, at, bytes) : readResident(allocator, bytes);
         } else if (isLoaded || file.isResident(at, bytes)) {
             shares++;
@@ -113,10 +114,7 @@ final class FileStretch {
         }
     }
 
-    /// Bytes of the stretch, those of a piece that was handed out among them.
-    ///
-    /// @throws IOException when they cannot be read
-    ByteBuf read(ByteBufAllocator allocator, long position, int size) throws IOException {
+    private ByteBuf read(ByteBufAllocator allocator, long position, int size) throws IOException {
         DiskFile file = records.lease().file();
         ByteBuf bytes = allocator.directBuffer(size, size);
         try {

@@ -61,6 +61,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private long loginNanos;
 
     private @Nullable PendingReply starting;
+    private boolean needsFlush;
     private boolean flushScheduled;
     private boolean closing;
     private @Nullable Authenticator authenticator;
@@ -68,6 +69,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private @Nullable ChannelHandlerContext context;
 
     /// What the flow is made of.
+    ///
+    /// @param takesFiles whether the channel can send out of a file
     record Parts(
             ConnectionState connection,
             RequestDispatcher dispatcher,
@@ -76,6 +79,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             FrameBudget.Share share,
             ReadGate gate,
             ByteBufAllocator allocator,
+            boolean takesFiles,
             ColdReads coldReads,
             CloseLog closeLog,
             RequestWatch watch,
@@ -90,7 +94,11 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         this.gate = parts.gate();
         this.answers =
                 new AnswerStream(
-                        parts.allocator(), parts.coldReads(), this::onLoop, this::nanoTime);
+                        parts.allocator(),
+                        parts.takesFiles(),
+                        parts.coldReads(),
+                        this::onLoop,
+                        this::nanoTime);
         this.closeLog = parts.closeLog();
         this.watch = parts.watch();
         this.traffic = parts.traffic();
@@ -426,6 +434,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
 
     /// One flush for all answers of a turn of the loop.
     private void scheduleFlush(ChannelHandlerContext here) {
+        needsFlush = true;
         if (reading || flushScheduled) {
             return;
         }
@@ -436,8 +445,12 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         });
     }
 
+    /// Not after a read that brought no answer: TLS works for a flush of nothing, too.
     private void flush(ChannelHandlerContext here) {
-        here.flush();
-        unsent.flushed(here);
+        if (needsFlush) {
+            needsFlush = false;
+            here.flush();
+            unsent.flushed(here);
+        }
     }
 }

@@ -48,10 +48,7 @@ final class TlsClient implements TlsHandshake.Listener {
             boolean isLogin) {
         SslHandler tls = engines.accept(channel);
         var client = new TlsClient(tls, engines.names(), connection, closeLog, traffic, isLogin);
-        channel.pipeline()
-                .addLast("tls", tls)
-                .addLast("handshake", new TlsHandshake(client))
-                .addLast("records", new RecordsReader());
+        channel.pipeline().addLast("tls", tls).addLast("handshake", new TlsHandshake(client));
     }
 
     @Override
