@@ -19,6 +19,9 @@ public final class NettySettings {
         // Chunks of 2 MiB instead of 4: each loop has one from its first connection on, all of it
         // resident. Frames of a megabyte still fit.
         propose("io.netty.allocator.maxOrder", "8");
+        // One timer that is set when the next deadline changes, in place of a new one for each wait
+        // of a loop.
+        propose("io.netty.channel.epoll.epollWaitThreshold", "0");
         // Of the JDK's TLS: a client has one handshake, as with BoringSSL and in Kafka.
         propose("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }

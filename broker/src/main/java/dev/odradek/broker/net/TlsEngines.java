@@ -18,6 +18,7 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -192,6 +193,10 @@ public final class TlsEngines {
         KeyManagerFactory keys = credentials.keys();
         if (keys == null) {
             throw new IllegalArgumentException("a server without a key");
+        }
+        if (isForBoringSsl(credentials)) {
+            // Otherwise it is given key and certificates anew for each handshake, as text.
+            keys = new OpenSslCachingX509KeyManagerFactory(keys);
         }
         ClientAuth asked =
                 switch (credentials.settings().clientAuth()) {

@@ -43,12 +43,17 @@ final class LoginAttempt {
         return inRequests;
     }
 
+    /// Whether the client waits for a worker after each token.
+    boolean blocks() {
+        return offer.mechanism().blocks();
+    }
+
     /// Judges what the client sent. If the client is gone before its turn, nothing is done for it:
     /// others wait.
     ///
     /// @param onVerdict told on the loop, unless the client is gone by then
     void judge(byte[] token, ResponseSlot slot, Consumer<ServerExchange.Verdict> onVerdict) {
-        if (!offer.mechanism().blocks()) {
+        if (!blocks()) {
             onVerdict.accept(exchange.next(token));
             return;
         }
@@ -116,7 +121,7 @@ final class LoginAttempt {
     }
 
     private void dispose() {
-        if (!offer.mechanism().blocks()) {
+        if (!blocks()) {
             exchange.dispose();
             return;
         }

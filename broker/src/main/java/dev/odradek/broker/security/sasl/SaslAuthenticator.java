@@ -194,7 +194,9 @@ final class SaslAuthenticator implements Authenticator {
                     "SASL mechanism '%s' requested by client is not supported for re-authentication of mechanism '%s'"
                             .formatted(current.mechanism(), known.mechanism()));
         } else {
-            deadline.pause();
+            if (current.blocks()) {
+                deadline.pause();
+            }
             current.judge(token, slot, verdict -> onVerdict(current, request, verdict, slot));
         }
     }
@@ -239,6 +241,7 @@ final class SaslAuthenticator implements Authenticator {
 
     /// @return how long the session lasts; 0 when it has no end
     private long admit(LoginAttempt current, ServerExchange.Accepted accepted) {
+        deadline.pause();
         long credentialMs =
                 accepted.expiresMs() == ServerExchange.Accepted.NEVER
                         ? Long.MAX_VALUE
