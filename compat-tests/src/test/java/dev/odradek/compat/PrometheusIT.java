@@ -77,7 +77,9 @@ class PrometheusIT {
                     .contains(
                             "kafka_consumergroup_lag{consumergroup=\"a \\\"group\\\" \\\\ ע\","
                                     + "topic=\"read\",partition=\"0\"} 2\n")
-                    .contains("kafka_consumergroup_lag_seconds{consumergroup=\"a ");
+                    .contains("kafka_consumergroup_lag_seconds{consumergroup=\"a ")
+                    .contains("num_partitions{state=\"active\"} ");
+            assertThat(node.process().printed()).doesNotContain(" ERROR ");
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Has all metrics of one kind, such as the size of each partition's log. They are made when
-/// somebody asks, out of state that is there anyway.
+/// somebody asks, out of state that is there anyway. They all have the same attributes.
 ///
 /// Threads: asked by any.
 @FunctionalInterface

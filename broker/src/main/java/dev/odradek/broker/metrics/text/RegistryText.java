@@ -6,16 +6,21 @@ import dev.odradek.broker.metrics.MetricName;
 import dev.odradek.broker.metrics.MetricSource;
 import dev.odradek.broker.metrics.Metrics;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All metrics of a registry under the names of one [Naming]. A kind of metrics is named when there
-/// is the first of it; after that a series costs the copying of its text.
+/// All metrics of a registry under the names of one [Naming]. A source is named when it has its
+/// first metric; after that a series costs the copying of its text.
 ///
 /// Threads: any.
 final class RegistryText {
@@ -24,13 +29,25 @@ final class RegistryText {
 
     private final Metrics metrics;
     private final Naming naming;
-    private final Map<MetricName, List<Column>> columns = new ConcurrentHashMap<>();
+
+    // Guarded by this. A registry shows each kind as the same object every time.
+    private final Map<MetricName, Kind> kinds = new IdentityHashMap<>();
+    private final Map<String, List<Part>> families = new LinkedHashMap<>();
+
+    /// What is named of one kind of metrics. Its sources may differ in their attributes.
+    ///
+    /// @param columns by attribute; empty for one that has no series
+    private record Kind(Set<MetricSource> sources, Map<String, Optional<Column>> columns) {
+        Kind() {
+            this(Collections.newSetFromMap(new IdentityHashMap<>(1)), new HashMap<>());
+        }
+    }
 
     /// One attribute of all metrics of a kind.
     private record Column(Series series, String attribute, Line line, byte[] heading) {}
 
-    /// What comes under one name: `BytesInPerSec` of all topics, and that of each.
-    private record Part(List<MetricSource> sources, Column column) {}
+    /// Of a family, which is what comes under one name: `BytesInPerSec` of all topics, and of each.
+    private record Part(MetricSource source, Column column) {}
 
     RegistryText(Metrics metrics, Naming naming) {
         this.metrics = metrics;
@@ -38,49 +55,47 @@ final class RegistryText {
     }
 
     void write(TextWriter out) {
-        var families = new LinkedHashMap<String, List<Part>>();
-        metrics.forEach((kind, sources) -> {
-            for (Column column : columns(kind, sources)) {
-                families.computeIfAbsent(column.series().name(), _ -> new ArrayList<>())
-                        .add(new Part(sources, column));
+        for (List<Part> family : families()) {
+            out.bytes(family.getFirst().column().heading());
+            for (Part part : family) {
+                part.source()
+                        .forEach((metric, values) -> write(out, part.column(), metric, values));
             }
-        });
-        families.values()
-                .forEach(parts -> {
-                    out.bytes(parts.getFirst().column().heading());
-                    parts.forEach(part ->
-                            part.sources()
-                                    .forEach(source ->
-                                            source.forEach((metric, values) ->
-                                                    write(out, part.column(), metric, values))));
-                });
+        }
     }
 
-    private List<Column> columns(MetricName kind, List<MetricSource> sources) {
-        List<Column> known = columns.get(kind);
-        if (known != null) {
-            return known;
-        }
-        var first = new ArrayList<Metric>(1);
-        for (MetricSource source : sources) {
-            source.forEach((metric, _) -> {
-                if (first.isEmpty()) {
-                    first.add(metric);
-                }
-            });
-        }
-        if (first.isEmpty()) {
-            return List.of();
-        }
-        List<Column> named = new ArrayList<>();
-        for (String attribute : first.getFirst().attributes()) {
-            Series series = naming.of(kind, attribute);
-            if (series != null) {
-                named.add(column(kind, attribute, series));
+    private synchronized List<List<Part>> families() {
+        metrics.forEach((name, sources) -> {
+            Kind kind = kinds.computeIfAbsent(name, _ -> new Kind());
+            if (kind.sources().size() < sources.size()) {
+                sources.stream()
+                        .filter(source -> !kind.sources().contains(source))
+                        .forEach(source -> name(name, kind, source));
             }
-        }
-        columns.put(kind, named);
-        return named;
+        });
+        return List.copyOf(families.values());
+    }
+
+    private void name(MetricName name, Kind kind, MetricSource source) {
+        source.forEach((metric, _) -> {
+            if (kind.sources().add(source)) {
+                for (String attribute : metric.attributes()) {
+                    kind.columns()
+                            .computeIfAbsent(attribute, _ -> column(name, attribute))
+                            .ifPresent(column -> add(new Part(source, column)));
+                }
+            }
+        });
+    }
+
+    private void add(Part part) {
+        families.computeIfAbsent(part.column().series().name(), _ -> new CopyOnWriteArrayList<>())
+                .add(part);
+    }
+
+    private Optional<Column> column(MetricName kind, String attribute) {
+        return Optional.ofNullable(naming.of(kind, attribute))
+                .map(series -> column(kind, attribute, series));
     }
 
     private static Column column(MetricName kind, String attribute, Series series) {

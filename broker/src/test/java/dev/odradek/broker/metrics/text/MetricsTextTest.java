@@ -88,6 +88,22 @@ class MetricsTextTest {
     }
 
     @Test
+    void metricsOfOneKindMayDifferInTheirAttributesAndComeLate() {
+        var registry = new RegistryText(metrics, Naming.STRIMZI);
+        String kind = "kafka.server:type=group-coordinator-metrics,state=";
+        metrics.add(kind + "Empty", new Metric.Group(Map.of("share-group-count", () -> 1)));
+        metrics.add(kind + "active", new Metric.Group(Map.of("num-partitions", () -> 2)));
+        assertThat(text(registry::write))
+                .contains("share_group_count{state=\"Empty\"} 1\n")
+                .contains("num_partitions{state=\"active\"} 2\n");
+
+        metrics.add(kind + "NotReady", new Metric.Group(Map.of("streams-group-count", () -> 3)));
+        assertThat(text(registry::write))
+                .containsOnlyOnce("num_partitions{")
+                .contains("streams_group_count{state=\"NotReady\"} 3\n");
+    }
+
+    @Test
     void aMetricThatFailsLeavesTheOthers() {
         metrics.gauge(
                 "kafka.server:type=A,name=Broken",
