@@ -20,6 +20,7 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -53,6 +54,10 @@ public final class TlsEngines {
     /// So rarely at most does a loop do a quick part itself: many handshakes at once must not keep
     /// other connections waiting.
     private static final long QUICK_EVERY_NANOS = 1_000_000;
+
+    /// So much of an answer is encrypted into one buffer: a buffer, a promise and a write for each
+    /// record of 16 KiB cost more than to gather it. Not for the JDK, which gathers on the heap.
+    private static final int GATHERED_BYTES = 128 * 1024;
 
     private static final Set<String> BORING_PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
 
@@ -132,6 +137,9 @@ public final class TlsEngines {
                         ? context.newHandler(channel.alloc(), executor)
                         : context.newHandler(
                                 channel.alloc(), address.host(), address.port(), executor);
+        if (context instanceof ReferenceCountedOpenSslContext) {
+            handler.setWrapDataSize(GATHERED_BYTES);
+        }
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
         return handler;
     }
