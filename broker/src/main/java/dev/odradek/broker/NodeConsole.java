@@ -197,6 +197,7 @@ final class NodeConsole implements AutoCloseable {
                                 config.listeners().interBroker(),
                                 pool,
                                 shared.lifecycleQueue(),
+                                shared.network()::everySecond,
                                 this::isOwnHost,
                                 environment.random()),
                         config.get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.example.UserAuthorizers;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,31 @@ class NodeConsoleTest {
     private static final String HOSTILE = "<script>alert(1)</script>\\u0000\\u202E";
 
     @TempDir Path root;
+
+    @Test
+    void theOverviewOfARestingNodeComesWithTheNextChange() throws Exception {
+        var node = new RunningNode(root);
+        ConsoleBrowser browser = ConsoleBrowser.of(node);
+        try (node) {
+            node.format().start();
+            browser.awaitOpen();
+
+            endsAWait(browser, "topics/create", "{'name':'orders'}");
+            endsAWait(browser, "records/produce", "{'topic':'orders','value':{'text':'v'}}");
+            assertThat(browser.get("overview?after=soon").status()).isEqualTo(400);
+        }
+    }
+
+    private static void endsAWait(ConsoleBrowser browser, String path, String body)
+            throws Exception {
+        Object seen = browser.get("overview").at("changes");
+        var next = new FutureTask<>(() -> browser.get("overview?after=" + seen));
+        Thread.startVirtualThread(next);
+
+        assertThat(browser.post(path, body).status()).isEqualTo(200);
+        // Sooner than a wait ends by itself.
+        assertThat(next.get(30, TimeUnit.SECONDS).at("changes")).isNotEqualTo(seen);
+    }
 
     @Test
     void everythingCanBeSeenAndDoneWithoutALoginWhereThereIsNoAuthorizer() throws Exception {

@@ -187,7 +187,11 @@ public final class TopicsDelta {
         return topic;
     }
 
+    /// The same object where no topic has changed: who keeps counts of all partitions goes by that.
     TopicsImage apply() {
+        if (open.isEmpty() && removed.isEmpty()) {
+            return start;
+        }
         var byId = start.byId();
         var byName = start.byName();
         for (var gone : removed.values()) {

@@ -5,6 +5,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.peer.PeerChannels;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ public final class ConsoleOperations {
     /// @param dispatcher has the handlers that clients have
     /// @param interBrokerListener where other brokers are asked
     /// @param workers answer; no event loop waits for the console
+    /// @param everySecond has a short task run so often
     /// @param isOwnHost whether the node's settings name a host; in lower case
     /// @param random nobody can guess what it yields
     public record Means(
@@ -26,6 +28,7 @@ public final class ConsoleOperations {
             String interBrokerListener,
             WorkerPool workers,
             TaskQueue timer,
+            Consumer<Runnable> everySecond,
             Predicate<String> isOwnHost,
             RandomGenerator random) {}
 
@@ -57,10 +60,13 @@ public final class ConsoleOperations {
                         node.clock());
         var topics = new Topics(node, rights);
         var groups = new Groups(node, requests);
+        var changes = new Changes(new NodeActivity(node)::hasChanged, node.clock());
+        means.everySecond().accept(changes::tick);
         var offsets = new Offsets(node, requests);
         var configs = new ConfigsApi(node, rights, topics, requests);
         return Stream.of(
-                        new OverviewApi(node, rights, topics, groups).operations(),
+                        new OverviewApi(node, rights, topics, groups, changes, means.workers())
+                                .operations(),
                         new TopicsApi(node, rights, topics, offsets, configs, requests)
                                 .operations(),
                         new RecordsApi(node, rights, topics, offsets, requests, means.random())

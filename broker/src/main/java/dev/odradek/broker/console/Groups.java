@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Finds the groups of all brokers for a visitor. Each broker tells those that it coordinates, and
 /// the authorizer leaves out what the visitor may not know of.
 final class Groups {
-    /// What a visitor saw a moment ago is good enough to count groups, and to find one.
+    /// What a visitor saw a moment ago is good enough to find a group.
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// Their number is asked for again and again, and each broker lists all its groups for it.
+    private static final long COUNT_KEPT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final ConsoleNode node;
     private final NodeRequests requests;
@@ -34,20 +37,20 @@ final class Groups {
     }
 
     /// At most some seconds old.
-    List<Item> of(Visitor visitor) {
-        return listing(visitor).items();
+    int count(Visitor visitor) {
+        return listing(visitor, COUNT_KEPT_NANOS).items().size();
     }
 
-    private GroupListing listing(Visitor visitor) {
+    private GroupListing listing(Visitor visitor, long keptNanos) {
         GroupListing known = visitor.groups();
-        return known == null || clock.nanoTime() - known.nanos() > KEPT_NANOS
+        return known == null || clock.nanoTime() - known.nanos() > keptNanos
                 ? list(visitor)
                 : known;
     }
 
     /// @throws Refusal when there is none for the visitor
     Item find(Visitor visitor, String id) {
-        Item known = find(listing(visitor), id);
+        Item known = find(listing(visitor, KEPT_NANOS), id);
         // It may be new.
         Item found = known == null ? find(list(visitor), id) : known;
         if (found == null) {
@@ -67,7 +70,7 @@ final class Groups {
 
     /// Forgets what a visitor saw, as he has changed it.
     void changed(Visitor visitor) {
-        visitor.groups(new GroupListing(List.of(), List.of(), clock.nanoTime() - 2 * KEPT_NANOS));
+        visitor.groups(null);
     }
 
     /// As they are now.

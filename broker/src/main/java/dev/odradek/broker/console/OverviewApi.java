@@ -1,6 +1,7 @@
 package dev.odradek.broker.console;
 
 import static dev.odradek.broker.console.Operation.get;
+import static dev.odradek.broker.console.Operation.getLater;
 import static dev.odradek.broker.console.Operation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
@@ -9,6 +10,7 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.console.ClusterCounts.Counts;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.PartitionLog;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,20 +38,31 @@ final class OverviewApi {
     private final Rights rights;
     private final Topics topics;
     private final Groups groups;
+    private final Changes changes;
+    private final WorkerPool workers;
 
     private record Disks(List<JsonObject> list, long untilNanos) {}
 
     private volatile @Nullable Disks disks;
 
-    OverviewApi(ConsoleNode node, Rights rights, Topics topics, Groups groups) {
+    OverviewApi(
+            ConsoleNode node,
+            Rights rights,
+            Topics topics,
+            Groups groups,
+            Changes changes,
+            WorkerPool workers) {
         this.node = node;
         this.rights = rights;
         this.topics = topics;
         this.groups = groups;
+        this.changes = changes;
+        this.workers = workers;
     }
 
     List<Operation> operations() {
-        return List.of(get("me", this::me), get("overview", this::overview, to(DESCRIBE, TOPIC)));
+        return List.of(
+                get("me", this::me), getLater("overview", this::nextOverview, to(DESCRIBE, TOPIC)));
     }
 
     private JsonObject me(Visitor visitor, Input input) {
@@ -78,19 +92,30 @@ final class OverviewApi {
                                 .with("alterConfigs", rights.mayOnCluster(visitor, ALTER_CONFIGS)));
     }
 
-    private JsonObject overview(Visitor visitor, Input input) {
+    /// With `after`, which is `changes` of an earlier answer, it waits until there is news.
+    private CompletableFuture<JsonObject> nextOverview(Visitor visitor, Input input) {
+        return input.has("after")
+                ? changes.after(input.number("after", 0, Long.MAX_VALUE))
+                        .thenApplyAsync(_ -> overview(visitor), workers::execute)
+                : CompletableFuture.completedFuture(overview(visitor));
+    }
+
+    private JsonObject overview(Visitor visitor) {
+        // Before all that it stands for, so that no change is missed.
+        long version = changes.version();
         ClusterImage image = node.image().get();
         boolean seesAll = rights.mayOnCluster(visitor, DESCRIBE);
         Counts counts = topics.counts(visitor, image, seesAll);
         int controllerId = node.controllerId().getAsInt();
         return new JsonObject()
+                .with("changes", version)
                 .with("controllerId", controllerId < 0 ? null : controllerId)
                 .with("nodes", nodes(image, counts))
                 .with("topics", counts.topics)
                 .with("partitions", counts.partitions)
                 .with("underReplicated", counts.underReplicated)
                 .with("offline", counts.offline)
-                .with("groups", groups.of(visitor).size())
+                .with("groups", groups.count(visitor))
                 .with("self", seesAll ? self() : null)
                 .with("disks", seesAll ? disks() : List.of());
     }

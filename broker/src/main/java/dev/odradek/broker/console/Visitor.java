@@ -58,7 +58,7 @@ final class Visitor {
         return groups;
     }
 
-    void groups(GroupListing listed) {
+    void groups(@Nullable GroupListing listed) {
         groups = listed;
     }
 

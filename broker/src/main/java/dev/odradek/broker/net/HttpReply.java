@@ -59,8 +59,8 @@ final class HttpReply implements HttpPages.Reply {
         isChunked = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
         keepsAlive = isChunked && HttpUtil.isKeepAlive(request);
         takesGzip =
-                takesGzip(request.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING))
-                        && !isOnThisMachine(channel);
+                !isOnThisMachine(channel)
+                        && takesGzip(request.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
     }
 
     static boolean takesGzip(List<String> accepted) {

@@ -65,6 +65,7 @@ public final class NetworkServer implements NodeNetwork {
     private final SocketPeers peers;
     private final List<Acceptor> acceptors = new CopyOnWriteArrayList<>();
     private final List<Channel> http = new CopyOnWriteArrayList<>();
+    private final List<Runnable> everySecond = new CopyOnWriteArrayList<>();
     private boolean closed;
 
     private NetworkServer(
@@ -235,6 +236,11 @@ public final class NetworkServer implements NodeNetwork {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
+    @Override
+    public void everySecond(Runnable task) {
+        everySecond.add(task);
+    }
+
     /// The event loops, as queues. Any thread.
     public List<TaskQueue> loops() {
         return loops.queues();
@@ -402,7 +408,11 @@ public final class NetworkServer implements NodeNetwork {
 
     private void sweep(EventLoop loop) {
         connections.sweep(loop);
-        meters.tick(loops.all().indexOf(loop));
+        int number = loops.all().indexOf(loop);
+        meters.tick(number);
+        if (number == 0) {
+            everySecond.forEach(Runnable::run);
+        }
         for (Acceptor acceptor : acceptors) {
             if (acceptor.server().eventLoop().equals(loop)) {
                 acceptor.tick();

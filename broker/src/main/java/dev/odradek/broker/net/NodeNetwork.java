@@ -74,6 +74,13 @@ public interface NodeNetwork extends AutoCloseable {
         return 0;
     }
 
+    /// Runs a task about once a second, on an event loop that wakes up then anyway. Any thread.
+    ///
+    /// @param task neither waits nor throws
+    default void everySecond(Runnable task) {
+        throw new UnsupportedOperationException("this network has no event loops");
+    }
+
     /// Answers HTTP at another address, on an event loop that is there anyway. Ends with the
     /// network.
     ///

@@ -55,6 +55,7 @@ public final class OperationTable {
                         "",
                         tasks.pool("test", 1),
                         queue,
+                        _ -> {},
                         _ -> false,
                         new Random(1));
         return ConsoleOperations.all(node, access, means).stream()

@@ -7,7 +7,9 @@ import { Badge, Facts, Loaded } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { Typed } from '../ui/text.js'
 
-const EVERY_MS = 2000
+const EVERY_MS = 3000
+/** A resting node answers once a minute; after a longer pause nobody has looked. */
+const PAUSE_SECONDS = 65
 const SPAN_MS = 5 * 60_000
 const DISK_FULL = 0.9
 
@@ -144,6 +146,6 @@ function rates(of) {
     const before = samples[i]
     const seconds = (sample.at - before.at) / 1000
     const grown = Number(of(sample.self)) - Number(of(before.self))
-    return { at: sample.at, value: seconds > 5 || grown < 0 ? null : grown / seconds }
+    return { at: sample.at, value: seconds > PAUSE_SECONDS || grown < 0 ? null : grown / seconds }
   })
 }

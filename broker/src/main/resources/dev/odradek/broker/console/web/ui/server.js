@@ -57,7 +57,8 @@ function parsed(text) {
 
 /**
  * What the node says at a path: `data`, once there is some, and `failure`, if the last request had one. It is asked again when the
- * parameters change, after `reload()`, and every `everyMs`, but never while nobody looks at the page.
+ * parameters change, after `reload()`, and every `everyMs`, but never while nobody looks at the page. Where two
+ * answers say by `changes` that nothing happens, the node keeps the next one back until something does.
  */
 export function useServer(path, parameters = {}, everyMs = 0) {
   const [state, setState] = useState({})
@@ -69,22 +70,32 @@ export function useServer(path, parameters = {}, everyMs = 0) {
     let isAsking = false
     let isOwed = true
     let timer
+    let seen
+    let wait
     async function ask() {
       isOwed = true
       if (document.hidden || isAsking) return
       isAsking = true
       isOwed = false
       try {
-        const data = await get(path, parameters, end.signal)
+        const data = await (wait
+          ? get(path, { ...parameters, after: seen }, AbortSignal.any([end.signal, wait.signal]))
+          : get(path, parameters, end.signal))
+        wait = seen != null && seen === data.changes && !document.hidden ? new AbortController() : undefined
+        seen = data.changes
         setState({ key, data })
       } catch (failure) {
         if (end.signal.aborted) return
-        setState(before => ({ ...before, key, failure }))
+        if (failure.name !== 'AbortError') setState(before => ({ ...before, key, failure }))
+        wait = undefined
       }
       isAsking = false
       if (everyMs > 0) timer = setTimeout(ask, everyMs)
     }
     const looked = () => {
+      // A browser has few connections to a node, for all its tabs together.
+      wait?.abort()
+      wait = undefined
       if (isOwed) ask()
     }
     document.addEventListener('visibilitychange', looked)

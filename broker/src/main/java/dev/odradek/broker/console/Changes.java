@@ -1,0 +1,69 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.base.time.Clock;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a page wait until there is something new to show, so that a console which was left open
+/// costs a resting node next to nothing. Each change that is noticed makes a new version.
+///
+/// Thread-safe: all is behind this object's monitor, which is not held when a wait ends.
+final class Changes {
+    /// Proxies commonly give up on an answer after a minute.
+    static final long WAIT_MS_MAX = 55_000;
+
+    /// Each keeps a connection and a place among the console's requests; further ones do not wait.
+    static final int WAITING_MAX = 16;
+
+    private final BooleanSupplier hasChanged;
+    private final Clock clock;
+    private final ArrayDeque<Wait> waiting = new ArrayDeque<>();
+    private long version;
+
+    private record Wait(long version, long untilNanos, CompletableFuture<Void> end) {}
+
+    /// @param hasChanged since it was asked last; asked by one thread at a time, and must not block
+    Changes(BooleanSupplier hasChanged, Clock clock) {
+        this.hasChanged = hasChanged;
+        this.clock = clock;
+    }
+
+    /// Of what there is now; never negative.
+    synchronized long version() {
+        if (hasChanged.getAsBoolean()) {
+            version++;
+        }
+        return version;
+    }
+
+    /// Completes when there is another version than `seen`, after [#WAIT_MS_MAX] at the latest.
+    synchronized CompletableFuture<Void> after(long seen) {
+        if (seen != version() || waiting.size() >= WAITING_MAX) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long untilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS_MAX);
+        var wait = new Wait(seen, untilNanos, new CompletableFuture<>());
+        waiting.add(wait);
+        return wait.end();
+    }
+
+    /// Ends the waits that are over. To be called about once a second.
+    void tick() {
+        for (Wait over = nextOver(); over != null; over = nextOver()) {
+            over.end().complete(null);
+        }
+    }
+
+    /// The oldest is the first to be over, by its version and by its time.
+    private synchronized @Nullable Wait nextOver() {
+        Wait oldest = waiting.peek();
+        boolean isOver =
+                oldest != null
+                        && (oldest.version() != version()
+                                || clock.nanoTime() - oldest.untilNanos() >= 0);
+        return isOver ? waiting.remove() : null;
+    }
+}
