@@ -23,7 +23,8 @@ public final class TrainingRun {
         try {
             List<Integer> ports = freePorts();
             int port = ports.getFirst();
-            int controllerPort = ports.getLast();
+            int controllerPort = ports.get(1);
+            int httpPort = ports.getLast();
             Kafka.main(
                     new String[] {
                         "--quick-start",
@@ -35,6 +36,7 @@ public final class TrainingRun {
                         "--override=controller.quorum.bootstrap.servers=127.0.0.1:"
                                 + controllerPort,
                         "--override=offsets.topic.num.partitions=2",
+                        "--override=odradek.http.port=" + httpPort,
                     });
             // The node serves now, on threads of its own.
             if (args.length > 1) {
@@ -43,6 +45,7 @@ public final class TrainingRun {
                 try (var client = new TrainingClient(port)) {
                     new TrainingTraffic(client, ROUNDS).send();
                 }
+                TrainingVisit.make(httpPort);
             }
         } catch (IOException | InterruptedException e) {
             System.out.println("The training run failed: " + e);
@@ -58,12 +61,13 @@ public final class TrainingRun {
         return new ProcessBuilder(line).inheritIO().start().waitFor();
     }
 
-    /// Two at a time, since a port that was given back may be given again.
+    /// All at a time, since a port that was given back may be given again.
     private static List<Integer> freePorts() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var first = new ServerSocket(0, 1, loopback);
-                var second = new ServerSocket(0, 1, loopback)) {
-            return List.of(first.getLocalPort(), second.getLocalPort());
+                var second = new ServerSocket(0, 1, loopback);
+                var third = new ServerSocket(0, 1, loopback)) {
+            return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
         }
     }
 }

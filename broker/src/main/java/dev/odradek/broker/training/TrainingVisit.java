@@ -1,0 +1,48 @@
+package dev.odradek.broker.training;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// What Prometheus, a health check and a browser ask of a node's HTTP port. It uses no HTTP client:
+/// the classes of one would be loaded by every start.
+final class TrainingVisit {
+    private static final int WAIT_MS = 10_000;
+    private static final String SUCCESS = "HTTP/1.1 200";
+    private static final List<String> PATHS =
+            List.of(
+                    "/health/ready",
+                    "/metrics",
+                    "/console/index.html",
+                    "/console/api/me",
+                    "/console/api/overview");
+
+    private TrainingVisit() {}
+
+    /// @param port on the loopback address
+    static void make(int port) throws IOException {
+        for (String path : PATHS) {
+            read(port, path);
+        }
+    }
+
+    private static void read(int port, String path) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(WAIT_MS);
+            String request =
+                    "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\n";
+            // The first keeps the connection, as those of real visitors do.
+            String both = request + "\r\n" + request + "Connection: close\r\n\r\n";
+            socket.getOutputStream().write(both.getBytes(StandardCharsets.US_ASCII));
+            var in = socket.getInputStream();
+            var status = new String(in.readNBytes(SUCCESS.length()), StandardCharsets.US_ASCII);
+            if (!status.equals(SUCCESS)) {
+                throw new IOException(path + " was answered with " + status);
+            }
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+}
