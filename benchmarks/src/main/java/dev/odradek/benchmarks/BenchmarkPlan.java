@@ -21,7 +21,6 @@ import dev.odradek.benchmarks.work.Pipelined;
 import dev.odradek.benchmarks.work.Producers;
 import dev.odradek.benchmarks.work.Rate;
 import dev.odradek.benchmarks.work.Replicated;
-import dev.odradek.benchmarks.work.Scraped;
 import dev.odradek.benchmarks.work.Scrapes;
 import dev.odradek.benchmarks.work.Secured;
 import dev.odradek.benchmarks.work.Serving;
@@ -35,6 +34,7 @@ import dev.odradek.benchmarks.work.Throughput;
 import dev.odradek.benchmarks.work.TransactionalCopy;
 import dev.odradek.benchmarks.work.Transactions;
 import dev.odradek.benchmarks.work.WarmUp;
+import dev.odradek.benchmarks.work.Watched;
 import dev.odradek.benchmarks.work.Work;
 import dev.odradek.wire.compress.Compression;
 import java.time.Duration;
@@ -77,13 +77,7 @@ final class BenchmarkPlan {
                 new Serving(works()),
                 new IdlePartitions("idle-partitions", List.of(1000, 10_000)),
                 new Scrapes("scrape", List.of(10_000, 40_000), 1000),
-                new Scraped("scraped", "/metrics", "scraped", Duration.ofSeconds(15), 4),
-                new Scraped(
-                        "console",
-                        "/console/api/overview",
-                        "with the console open",
-                        Duration.ofSeconds(2),
-                        30),
+                new Watched("watched"),
                 new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
                 new Replicated("replicated", replicated(), Duration.ZERO),
                 new Replicated("replicated-transactions", replicatedTransactions(), Duration.ZERO),

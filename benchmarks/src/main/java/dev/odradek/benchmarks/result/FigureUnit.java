@@ -8,6 +8,7 @@ public enum FigureUnit {
     CPU_MICROS_PER_RECORD("CPU µs/record", false),
     CPU_MICROS_PER_CONNECTION("CPU µs/connection", false),
     PERCENT_OF_A_CORE("% of a core", false),
+    PERCENT_MORE("% more", false),
     CALLS_PER_REQUEST("calls/request", false),
     BYTES_PER_REQUEST("B/request", false),
     SECONDS("s", false),

@@ -1,8 +1,6 @@
 package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.load.Topic;
-import dev.odradek.benchmarks.measure.ProcessorTime;
-import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +14,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// A stock producer and a stock consumer of one broker, who work for a moment and rest while those
-/// of another broker work. So two brokers are compared though the machine gets faster and slower.
+/// of another broker work. So brokers are compared though the machine gets faster and slower.
 final class ClientsInTurn implements AutoCloseable {
     private static final int PARTITIONS = 4;
-    private static final double MEGABYTES_PER_SECOND = 20;
     private static final String REQUEST_BYTES = Integer.toString(64 * 1024);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -32,8 +29,6 @@ final class ClientsInTurn implements AutoCloseable {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private long consumed;
-    private double processorSeconds;
-    private double gigabytes;
 
     /// @param name of the topic, which is made
     ClientsInTurn(MeasuredBroker broker, String name) {
@@ -54,13 +49,7 @@ final class ClientsInTurn implements AutoCloseable {
         paced = new PacedProducer(producer, topic, acknowledged, failure);
         consumer =
                 new KafkaConsumer<>(
-                        Map.of(
-                                "bootstrap.servers",
-                                bootstrap,
-                                "fetch.min.bytes",
-                                REQUEST_BYTES,
-                                "enable.auto.commit",
-                                "false"),
+                        Map.of("bootstrap.servers", bootstrap, "enable.auto.commit", "false"),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer());
         List<TopicPartition> partitions =
@@ -72,12 +61,8 @@ final class ClientsInTurn implements AutoCloseable {
     }
 
     /// Produces at a steady rate, and consumes all of it.
-    ///
-    /// @param counts false while the broker gets warm
-    void work(Duration length, boolean counts) throws RefusedException {
-        ProcessorTime before = broker.process().processor();
-        long first = acknowledged.get();
-        paced.send(MEGABYTES_PER_SECOND, length);
+    void work(double megabytesPerSecond, Duration length) throws RefusedException {
+        paced.send(megabytesPerSecond, length);
         producer.flush();
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (consumed < acknowledged.get()) {
@@ -92,16 +77,11 @@ final class ClientsInTurn implements AutoCloseable {
         if (failed != null) {
             throw new RefusedException("a stock client failed: " + failed);
         }
-        if (counts) {
-            processorSeconds += broker.process().processor().minus(before).work();
-            gigabytes += (acknowledged.get() - first) * PacedProducer.VALUE_BYTES / 1e9;
-        }
     }
 
-    /// Says what each GB has cost the broker.
-    void tell(String work, String name, String title) {
-        broker.found(
-                work, name, title, FigureUnit.CPU_SECONDS_PER_GB, processorSeconds / gigabytes);
+    /// Produced and consumed so far.
+    double gigabytes() {
+        return consumed * PacedProducer.VALUE_BYTES / 1e9;
     }
 
     @Override

@@ -21,13 +21,8 @@ record Scrape(double millis, long sizeBytes) {
 
         /// @param port on the loopback address
         Client(int port) {
-            this(port, "/metrics");
-        }
-
-        /// @param page another one that the node has there
-        Client(int port, String page) {
             request =
-                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + page))
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
                             .timeout(PATIENCE)
                             .build();
         }
