@@ -1,6 +1,8 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.broker.console.GroupListing.Item;
+import dev.odradek.broker.console.GroupOffsets.Place;
+import dev.odradek.broker.console.GroupOffsets.Source;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.TopicPartition;
@@ -34,25 +36,21 @@ record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
 
     /// Of one group, by partition.
     List<Lag> of(Visitor visitor, Item group) {
-        SortedMap<TopicPartition, Long> places = committed.of(visitor, group);
+        SortedMap<TopicPartition, Place> places = committed.of(visitor, group);
         return lags(places, offsets.ends(places.keySet()), new Times());
     }
 
     /// Of several groups in all their partitions; without those that nobody knows. Each coordinator
-    /// is asked once, and so is each leader.
+    /// is asked once for share groups and once for others, and each leader once.
     Map<String, Lag> sums(Visitor visitor, List<Item> groups) {
-        var byCoordinator = new HashMap<Integer, List<String>>();
+        var bySource = new HashMap<Source, List<String>>();
         for (Item group : groups) {
-            if (!group.type().equals("share")) {
-                byCoordinator
-                        .computeIfAbsent(group.coordinator(), _ -> new ArrayList<>())
-                        .add(group.id());
-            }
+            bySource.computeIfAbsent(Source.of(group), _ -> new ArrayList<>()).add(group.id());
         }
-        var places = new HashMap<String, SortedMap<TopicPartition, Long>>();
-        byCoordinator.forEach((coordinator, ids) -> {
+        var places = new HashMap<String, SortedMap<TopicPartition, Place>>();
+        bySource.forEach((source, ids) -> {
             try {
-                places.putAll(committed.of(visitor, coordinator, ids));
+                places.putAll(committed.of(visitor, source, ids));
             } catch (Refusal _) {
                 // The list is good without.
             }
@@ -63,7 +61,7 @@ record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
         var times = new Times();
         var sums = new HashMap<String, Lag>();
         for (Item group : groups) {
-            SortedMap<TopicPartition, Long> place = places.get(group.id());
+            SortedMap<TopicPartition, Place> place = places.get(group.id());
             if (place != null && !place.isEmpty()) {
                 lags(place, ends, times).stream()
                         .reduce(GroupLags::sum)
@@ -74,12 +72,16 @@ record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
     }
 
     private List<Lag> lags(
-            Map<TopicPartition, Long> places, Map<TopicPartition, Long> ends, Times times) {
+            Map<TopicPartition, Place> places, Map<TopicPartition, Long> ends, Times times) {
         List<Lag> lags = new ArrayList<>(places.size());
-        places.forEach((partition, offset) -> {
+        places.forEach((partition, place) -> {
+            long offset = place.offset();
             Long end = ends.get(partition);
             // A commit may be newer than the end that was looked up.
-            Long records = end == null ? null : (Long) Math.max(0, end - offset);
+            Long records =
+                    place.lag() != null || end == null
+                            ? place.lag()
+                            : (Long) Math.max(0, end - offset);
             Long ms = records == null || records == 0 ? records : times.of(partition, offset);
             lags.add(new Lag(partition, offset, end, records, ms));
         });

@@ -12,6 +12,7 @@ import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOff
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition;
 import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestTopic;
@@ -35,16 +36,34 @@ record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) {
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
+    /// Where a group is in a partition.
+    ///
+    /// @param lag as the coordinator of a share group tells it, since records after the offset may
+    ///   be done already; else null
+    record Place(long offset, @Nullable Long lag) {}
+
     /// Of one group.
-    SortedMap<TopicPartition, Long> of(Visitor visitor, Item group) {
-        return group.type().equals("share")
-                ? ofShareGroup(visitor, group)
-                : of(visitor, group.coordinator(), List.of(group.id()))
-                        .getOrDefault(group.id(), new TreeMap<>(ORDER));
+    SortedMap<TopicPartition, Place> of(Visitor visitor, Item group) {
+        return of(visitor, Source.of(group), List.of(group.id()))
+                .getOrDefault(group.id(), new TreeMap<>(ORDER));
     }
 
-    /// Of groups that one broker coordinates, by their ids.
-    Map<String, SortedMap<TopicPartition, Long>> of(
+    /// What groups have in common whose offsets one request tells.
+    record Source(int coordinator, boolean isShare) {
+        static Source of(Item group) {
+            return new Source(group.coordinator(), group.type().equals("share"));
+        }
+    }
+
+    /// Of several groups, by their ids.
+    Map<String, SortedMap<TopicPartition, Place>> of(
+            Visitor visitor, Source source, List<String> ids) {
+        return source.isShare()
+                ? ofShareGroups(visitor, source.coordinator(), ids)
+                : committed(visitor, source.coordinator(), ids);
+    }
+
+    private Map<String, SortedMap<TopicPartition, Place>> committed(
             Visitor visitor, int coordinator, List<String> ids) {
         var request = new OffsetFetchRequest();
         ids.forEach(id ->
@@ -55,18 +74,18 @@ record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) {
                                         .memberId(null)
                                         .memberEpoch(NO_GENERATION)
                                         .topics(null)));
-        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Long>>();
+        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
         for (var group :
                 requests.askAt(coordinator, visitor, Apis.OFFSET_FETCH, request).groups()) {
             Refusal.check(group.errorCode(), null);
-            var offsets = new TreeMap<TopicPartition, Long>(ORDER);
+            var offsets = new TreeMap<TopicPartition, Place>(ORDER);
             for (var topic : group.topics()) {
                 String name = name(topic.name(), topic.topicId());
                 for (var partition : topic.partitions()) {
                     if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
                         offsets.put(
                                 new TopicPartition(name, partition.partitionIndex()),
-                                partition.committedOffset());
+                                new Place(partition.committedOffset(), null));
                     }
                 }
             }
@@ -84,27 +103,33 @@ record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) {
         return topic == null ? null : topic.name();
     }
 
-    private SortedMap<TopicPartition, Long> ofShareGroup(Visitor visitor, Item group) {
+    private Map<String, SortedMap<TopicPartition, Place>> ofShareGroups(
+            Visitor visitor, int coordinator, List<String> ids) {
         var request = new DescribeShareGroupOffsetsRequest();
-        request.groups()
-                .add(new DescribeShareGroupOffsetsRequestGroup().groupId(group.id()).topics(null));
-        var found =
-                requests.askAt(
-                                group.coordinator(),
-                                visitor,
-                                Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
-                                request)
-                        .groups()
-                        .getFirst();
+        for (String id : ids) {
+            request.groups()
+                    .add(new DescribeShareGroupOffsetsRequestGroup().groupId(id).topics(null));
+        }
+        var response =
+                requests.askAt(coordinator, visitor, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
+        var places = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
+        response.groups().forEach(group -> places.put(group.groupId(), places(group)));
+        return places;
+    }
+
+    private static SortedMap<TopicPartition, Place> places(
+            DescribeShareGroupOffsetsResponseGroup found) {
         Refusal.check(found.errorCode(), found.errorMessage());
-        var offsets = new TreeMap<TopicPartition, Long>(ORDER);
+        var offsets = new TreeMap<TopicPartition, Place>(ORDER);
         for (var topic : found.topics()) {
             for (var partition : topic.partitions()) {
                 if (partition.errorCode() == ErrorCode.NONE.code()
                         && partition.startOffset() >= 0) {
                     offsets.put(
                             new TopicPartition(topic.topicName(), partition.partitionIndex()),
-                            partition.startOffset());
+                            new Place(
+                                    partition.startOffset(),
+                                    partition.lag() < 0 ? null : (Long) partition.lag()));
                 }
             }
         }

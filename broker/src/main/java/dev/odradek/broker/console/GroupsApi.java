@@ -134,7 +134,10 @@ final class GroupsApi {
     private JsonObject reset(Visitor visitor, Input input) {
         Item group = groups.find(visitor, input.text("id"));
         rights.require(visitor, READ, GROUP, group.id());
-        SortedMap<TopicPartition, Long> places = committed.of(visitor, group);
+        var places = new HashMap<TopicPartition, Long>();
+        committed
+                .of(visitor, group)
+                .forEach((partition, place) -> places.put(partition, place.offset()));
         Input to = input.object("to");
         var wanted = new TreeMap<String, Collection<Integer>>();
         if (input.objects("topics").isEmpty()) {

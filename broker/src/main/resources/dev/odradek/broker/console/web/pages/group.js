@@ -66,7 +66,7 @@ function Offsets({ group, reload }) {
             { name: 'Partition', cell: each => each.partition, isNumber: true },
             { name: 'Lag', cell: each => count(each.lagRecords), isNumber: true },
             { name: 'Lag in time', cell: each => duration(each.lagMs), isNumber: true },
-            { name: 'Committed', cell: each => (each.committed == null ? '–' : String(each.committed)), isNumber: true },
+            { name: group.type === 'share' ? 'Start offset' : 'Committed', cell: each => (each.committed == null ? '–' : String(each.committed)), isNumber: true },
             { name: 'End', cell: each => (each.end == null ? '–' : String(each.end)), isNumber: true }
           ]
         })
