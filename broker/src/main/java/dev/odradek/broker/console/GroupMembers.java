@@ -13,6 +13,7 @@ import dev.odradek.wire.message.ShareGroupDescribeRequest;
 import dev.odradek.wire.message.ShareGroupDescribeResponse;
 import dev.odradek.wire.message.StreamsGroupDescribeRequest;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse;
+import dev.odradek.wire.message.StreamsGroupDescribeResponse.TaskIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -142,7 +143,7 @@ record GroupMembers(NodeRequests requests, Visitor visitor) {
                                             group.errorCode(),
                                             group.errorMessage(),
                                             group.members(),
-                                            GroupMembers::streams))
+                                            member -> streams(group.topology(), member)))
                             .toList();
             default ->
                     requests
@@ -207,17 +208,55 @@ record GroupMembers(NodeRequests requests, Visitor visitor) {
                         ShareGroupDescribeResponse.TopicPartitions::partitions));
     }
 
-    /// Its tasks, by the part of the topology: which topics these read only the application knows.
-    private static JsonObject streams(StreamsGroupDescribeResponse.Member member) {
+    /// Its tasks, and as its partitions those that the active ones read.
+    private static JsonObject streams(
+            StreamsGroupDescribeResponse.@Nullable Topology topology,
+            StreamsGroupDescribeResponse.Member member) {
+        var tasks = member.assignment();
+        var read = new ArrayList<Map.Entry<String, List<Integer>>>();
+        for (TaskIds active : tasks.activeTasks()) {
+            sources(topology, active.subtopologyId())
+                    .forEach(topic -> read.add(Map.entry(topic, active.partitions())));
+        }
+        JsonObject byRole =
+                new JsonObject()
+                        .with("active", names(tasks.activeTasks()))
+                        .with("standby", names(tasks.standbyTasks()))
+                        .with("warm-up", names(tasks.warmupTasks()));
         return member(
-                member.memberId(),
-                member.instanceId(),
-                member.clientId(),
-                member.clientHost(),
-                partitions(
-                        member.assignment().activeTasks(),
-                        StreamsGroupDescribeResponse.TaskIds::subtopologyId,
-                        StreamsGroupDescribeResponse.TaskIds::partitions));
+                        member.memberId(),
+                        member.instanceId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        partitions(read, Map.Entry::getKey, Map.Entry::getValue))
+                .with("tasks", byRole);
+    }
+
+    /// The topics that a subtopology reads; none while the topology waits for its topics.
+    private static List<String> sources(
+            StreamsGroupDescribeResponse.@Nullable Topology topology, String subtopologyId) {
+        var subtopologies = topology == null ? null : topology.subtopologies();
+        var topics = new ArrayList<String>();
+        if (subtopologies != null) {
+            for (var each : subtopologies) {
+                if (each.subtopologyId().equals(subtopologyId)) {
+                    topics.addAll(each.sourceTopics());
+                    each.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));
+                }
+            }
+        }
+        return topics;
+    }
+
+    /// As the application's log has them: `1_0` is partition 0 of subtopology 1.
+    private static List<String> names(List<TaskIds> tasks) {
+        return tasks.stream()
+                .sorted(Comparator.comparing(TaskIds::subtopologyId))
+                .flatMap(each ->
+                        each.partitions().stream()
+                                .sorted()
+                                .map(partition -> each.subtopologyId() + "_" + partition))
+                .toList();
     }
 
     /// In the order of their names.

@@ -85,6 +85,7 @@ const Members = ({ members }) =>
           { name: 'Client', cell: each => h(Typed, { text: each.clientId ?? '–' }) },
           { name: 'Host', cell: each => h(Typed, { text: each.host ?? '–' }) },
           { name: 'Partitions', cell: each => h(Assignment, { assignment: each.assignment }) },
+          ...(members[0].tasks ? [{ name: 'Tasks', cell: each => h(Tasks, { tasks: each.tasks }) }] : []),
           { name: 'Member id', cell: each => h(Typed, { text: each.id }) },
           { name: 'Instance', cell: each => (each.instanceId == null ? '–' : h(Typed, { text: each.instanceId })) }
         ]
@@ -94,6 +95,12 @@ const Assignment = ({ assignment }) =>
   assignment.length === 0
     ? 'none'
     : h('ul', { class: 'plain' }, assignment.map(({ topic, partitions }) => h('li', { key: topic }, h(Typed, { text: topic }), ': ', partitions.join(', '))))
+
+/** Of a member of a Streams group, by their role. */
+function Tasks({ tasks }) {
+  const roles = Object.entries(tasks).filter(([, names]) => names.length > 0)
+  return roles.length === 0 ? 'none' : h('ul', { class: 'plain' }, roles.map(([role, names]) => h('li', { key: role }, `${role}: `, h(Typed, { text: names.join(', ') }))))
+}
 
 function Delete({ id, onClose }) {
   const act = sends('groups/delete', () => ({ id }), () => {
