@@ -213,7 +213,7 @@ export function cluster() {
         }))
         return { ...listed, items, missing: [] }
       },
-      group: ({ id }) => ({ ...found(groups, id, 'group'), may: { reset: true, delete: true } }),
+      group: ({ id }) => ({ ...found(groups, id, 'group'), may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true } }),
       configs: ({ type, name = '' }) => ({ items: items(type, name) }),
       users: parameters => page([...users].map(([name, mechanisms]) => ({ name, mechanisms })), each => each.name, parameters),
       acls: parameters => page(acls, each => each.principal, parameters),

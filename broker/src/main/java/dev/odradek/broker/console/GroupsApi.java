@@ -3,8 +3,10 @@ package dev.odradek.broker.console;
 import static dev.odradek.broker.console.Operation.get;
 import static dev.odradek.broker.console.Operation.post;
 import static dev.odradek.broker.console.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
@@ -113,7 +115,13 @@ final class GroupsApi {
                         "may",
                         new JsonObject()
                                 .with("reset", rights.may(visitor, READ, GROUP, group.id()))
-                                .with("delete", rights.may(visitor, DELETE, GROUP, group.id())));
+                                .with("delete", rights.may(visitor, DELETE, GROUP, group.id()))
+                                .with(
+                                        "seeConfigs",
+                                        rights.may(visitor, DESCRIBE_CONFIGS, GROUP, group.id()))
+                                .with(
+                                        "alterConfigs",
+                                        rights.may(visitor, ALTER_CONFIGS, GROUP, group.id())));
     }
 
     private JsonObject delete(Visitor visitor, Input input) {

@@ -10,7 +10,7 @@ import { Tabs } from '../ui/tabs.js'
 import { plain, Typed } from '../ui/text.js'
 import { Reset } from './reset.js'
 
-export function Group({ route, me }) {
+export function Group({ route }) {
   const [, id, tab = ''] = route.parts
   const from = useServer('group', { id }, 3000)
   return h(
@@ -26,7 +26,7 @@ export function Group({ route, me }) {
           pages: {
             '': ['Offsets', () => h(Offsets, { group, reload: from.reload })],
             members: ['Members', () => h(Members, { members: group.members })],
-            ...(me.may.seeConfigs && { settings: ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: me.may.alterConfigs })] })
+            ...(group.may.seeConfigs && { settings: ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: group.may.alterConfigs })] })
           }
         })
     })
