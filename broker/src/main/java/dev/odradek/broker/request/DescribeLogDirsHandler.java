@@ -19,8 +19,10 @@ import dev.odradek.wire.message.DescribeLogDirsResponse;
 import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsPartition;
 import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsTopic;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +50,10 @@ public final class DescribeLogDirsHandler
         WorkerAnswer.give(workers, this, context, request, reply, () -> answer(request.topics()));
     }
 
-    private DescribeLogDirsResponse answer(@Nullable List<DescribableLogDirTopic> asked) {
+    private DescribeLogDirsResponse answer(@Nullable List<DescribableLogDirTopic> named) {
+        Set<TopicPartition> asked = named == null ? null : known(named);
         var response = new DescribeLogDirsResponse();
-        for (LogDirectoryView view : logs.describe()) {
+        for (LogDirectoryView view : asked == null ? logs.describe() : logs.describe(asked)) {
             var result =
                     new DescribeLogDirsResult()
                             .logDir(view.path().toString())
@@ -76,12 +79,12 @@ public final class DescribeLogDirsHandler
 
     private static void add(
             Map<String, DescribeLogDirsTopic> topics,
-            @Nullable List<DescribableLogDirTopic> asked,
+            @Nullable Set<TopicPartition> asked,
             PartitionLog log,
             long offsetLag,
             boolean isFuture) {
         TopicPartition id = log.topicPartition();
-        if (isAsked(asked, id)) {
+        if (asked == null || asked.contains(id)) {
             topics.computeIfAbsent(id.topic(), name -> new DescribeLogDirsTopic().name(name))
                     .partitions()
                     .add(
@@ -93,16 +96,17 @@ public final class DescribeLogDirsHandler
         }
     }
 
-    private static boolean isAsked(
-            @Nullable List<DescribableLogDirTopic> asked, TopicPartition id) {
-        if (asked == null) {
-            return true;
-        }
-        for (DescribableLogDirTopic topic : asked) {
-            if (topic.topic().equals(id.topic()) && topic.partitions().contains(id.partition())) {
-                return true;
+    /// Those of them that have a log here, so that a request cannot make the set large.
+    private Set<TopicPartition> known(List<DescribableLogDirTopic> topics) {
+        var known = new LinkedHashSet<TopicPartition>();
+        for (DescribableLogDirTopic topic : topics) {
+            for (int partition : topic.partitions()) {
+                var id = new TopicPartition(topic.topic(), partition);
+                if (logs.get(id) != null) {
+                    known.add(id);
+                }
             }
         }
-        return false;
+        return known;
     }
 }

@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -515,6 +516,15 @@ public final class LogDirectories {
 
     /// What DescribeLogDirs shows.
     public List<LogDirectoryView> describe() {
+        return views(logs.values());
+    }
+
+    /// The same with the logs of some partitions alone, without a look at all others.
+    public List<LogDirectoryView> describe(Set<TopicPartition> partitions) {
+        return views(partitions.stream().map(logs::get).filter(Objects::nonNull).toList());
+    }
+
+    private List<LogDirectoryView> views(Collection<PartitionLog> shown) {
         Disk disk = environment.disk();
         var views = new ArrayList<LogDirectoryView>();
         for (LogDirectory directory : directories) {
@@ -537,7 +547,9 @@ public final class LogDirectories {
                             placement.isCordoned(directory.path()),
                             total,
                             usable,
-                            failure == null ? logsIn(directory) : List.of(),
+                            failure == null
+                                    ? shown.stream().filter(directory::holds).toList()
+                                    : List.of(),
                             failure == null ? futures.in(directory) : List.of()));
         }
         unusable.forEach((path, reason) ->
