@@ -312,7 +312,7 @@ export function cluster() {
       },
       'moves/start': ({ topic, partition, replicas }) => {
         found(topics, topic, 'topic')
-        moves.set(`${topic} ${partition}`, { topic, partition, replicas: [...new Set([...replicas, 1, 2, 3])], adding: replicas.filter(id => id > 3), removing: [1, 2, 3].filter(id => !replicas.includes(id)) })
+        moves.set(`${topic} ${partition}`, { topic, partition, replicas: [...new Set([...replicas, 1, 2, 3])], isr: [1, 2, 3], size: 4e9, copied: { 4: 1e9 }, adding: replicas.filter(id => id > 3), removing: [1, 2, 3].filter(id => !replicas.includes(id)) })
         return {}
       },
       'moves/cancel': ({ topic, partition }) => {

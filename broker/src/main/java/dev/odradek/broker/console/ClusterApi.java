@@ -7,6 +7,7 @@ import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
+import dev.odradek.broker.console.ReplicaSizes.Replica;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -30,7 +31,11 @@ final class ClusterApi {
     private final NodeRequests requests;
     private final FromTopics<List<Move>> moving = new FromTopics<>(ClusterApi::moving);
 
-    private record Move(String topic, int partition, PartitionRegistration registration) {}
+    private record Move(String topic, int partition, PartitionRegistration registration) {
+        Replica on(int broker) {
+            return new Replica(broker, topic, partition);
+        }
+    }
 
     ClusterApi(ConsoleNode node, Rights rights, NodeRequests requests) {
         this.node = node;
@@ -49,18 +54,34 @@ final class ClusterApi {
     private JsonObject moves(Visitor visitor, Input input) {
         rights.requireOnCluster(visitor, DESCRIBE);
         Listing listing = Listing.of(input);
-        return listing.byNumber(
+        List<Move> found =
                 moving.of(node.image().get().topics()).stream()
                         .filter(move -> listing.isFound(move.topic()))
-                        .toList(),
-                move ->
-                        new JsonObject()
-                                .with("topic", move.topic())
-                                .with("partition", move.partition())
-                                .with("replicas", move.registration().replicas())
-                                .with("isr", move.registration().isr())
-                                .with("adding", move.registration().addingReplicas())
-                                .with("removing", move.registration().removingReplicas()));
+                        .toList();
+        var replicas = new ArrayList<Replica>();
+        for (Move move : listing.shownByNumber(found)) {
+            move.registration().replicas().forEach(broker -> replicas.add(move.on(broker)));
+        }
+        ReplicaSizes sizes = ReplicaSizes.ask(requests, node.clock(), visitor, replicas);
+        return listing.byNumber(found, move -> item(move, sizes));
+    }
+
+    /// `size` is in bytes at the leader, `copied` at each broker that comes.
+    private static JsonObject item(Move move, ReplicaSizes sizes) {
+        PartitionRegistration registration = move.registration();
+        var copied = new JsonObject();
+        for (int broker : registration.addingReplicas()) {
+            copied.put(Integer.toString(broker), sizes.bytes(move.on(broker)));
+        }
+        return new JsonObject()
+                .with("topic", move.topic())
+                .with("partition", move.partition())
+                .with("replicas", registration.replicas())
+                .with("isr", registration.isr())
+                .with("adding", registration.addingReplicas())
+                .with("removing", registration.removingReplicas())
+                .with("size", sizes.bytes(move.on(registration.leader())))
+                .with("copied", copied);
     }
 
     private static List<Move> moving(TopicsImage topics) {

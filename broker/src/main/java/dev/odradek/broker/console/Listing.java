@@ -60,9 +60,17 @@ record Listing(String search, @Nullable String after, int limit) {
 
     /// The page of things without a name of their own: `next` says how many came before.
     <T> JsonObject byNumber(List<T> found, Function<T, ?> write) {
+        return page(found, skipped(found), String::valueOf, write);
+    }
+
+    /// Those that [#byNumber] has.
+    <T> List<T> shownByNumber(List<T> found) {
+        return found.stream().skip(skipped(found)).limit(limit).toList();
+    }
+
+    private int skipped(List<?> found) {
         try {
-            int from = after == null ? 0 : Math.clamp(Long.parseLong(after), 0, found.size());
-            return page(found, from, String::valueOf, write);
+            return after == null ? 0 : Math.clamp(Long.parseLong(after), 0, found.size());
         } catch (NumberFormatException _) {
             throw Refusal.bad("after has to be what next was on the page before");
         }

@@ -111,8 +111,13 @@ final class NodeRequests {
     ///
     /// @throws Refusal when there is no answer
     <R> R await(CompletableFuture<Pending<R>> pending) {
+        return await(pending, TIMEOUT_MS);
+    }
+
+    /// The same with less patience, for what a page can do without.
+    <R> R await(CompletableFuture<Pending<R>> pending, long timeoutMs) {
         try {
-            return pending.get(TIMEOUT_MS, TimeUnit.MILLISECONDS).read();
+            return pending.get(timeoutMs, TimeUnit.MILLISECONDS).read();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Refusal refusal) {
                 throw refusal;

@@ -1,5 +1,6 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { bytes } from '../ui/numbers.js'
 import { to } from '../ui/route.js'
 import { List } from '../ui/table.js'
 import { plain, Typed } from '../ui/text.js'
@@ -16,6 +17,7 @@ export function Moves({ route, me }) {
       path: 'moves',
       noun: 'move',
       route,
+      everyMs: 2000,
       keyOf: move => `${move.partition} ${move.topic}`,
       empty: 'No replica is on its way to another node.',
       columns: reload => [
@@ -24,6 +26,7 @@ export function Moves({ route, me }) {
         { name: 'Replicas', cell: move => move.replicas.join(', ') },
         { name: 'Coming', cell: move => move.adding.join(', ') || 'none' },
         { name: 'Going', cell: move => move.removing.join(', ') || 'none' },
+        { name: 'Copied', cell: move => Object.entries(move.copied).map(([node, copied]) => h(Copied, { key: node, move, node, copied })) },
         {
           name: 'Change',
           cell: move =>
@@ -36,6 +39,12 @@ export function Moves({ route, me }) {
       bar: reload => mayAlter && h(Opener, { label: 'Move a partition', kind: 'main' }, onClose => h(Start, { onClose, onDone: reload }))
     })
   )
+}
+
+function Copied({ move, node, copied }) {
+  if (move.isr.includes(Number(node))) return h('div', null, `node ${node}: in sync`)
+  if (copied == null || move.size == null) return h('div', null, `node ${node}: unknown`)
+  return h('label', { class: 'copied' }, h('progress', { value: copied, max: Math.max(1, move.size) }), `node ${node}: ${bytes(copied)} of ${bytes(move.size)}`)
 }
 
 function Start(dialog) {

@@ -104,10 +104,10 @@ export function Search({ label, value, onSearch }) {
  * @param columns and `bar`, which is beside the search, are made from what asks the node again
  * @param above makes from the answer what is above the table
  */
-export function List({ path, noun, route, parts = route.parts, ask = {}, columns, keyOf, empty, bar = () => null, above = () => null }) {
+export function List({ path, noun, route, parts = route.parts, ask = {}, everyMs = 10_000, columns, keyOf, empty, bar = () => null, above = () => null }) {
   const { search = '', after, page = '1' } = route.parameters
   const here = changes => to(parts, { ...route.parameters, ...changes })
-  const from = useServer(path, { ...ask, search, after }, 10_000)
+  const from = useServer(path, { ...ask, search, after }, everyMs)
   // Of what is shown, which may still be the page before.
   const shown = useRef(page)
   if (!from.isBehind) shown.current = page
