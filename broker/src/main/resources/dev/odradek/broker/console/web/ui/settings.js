@@ -40,6 +40,7 @@ function Items({ items, ...about }) {
       { key: 'bar', class: 'bar' },
       h(Search, { label: 'Search settings', value: search, onSearch: setSearch }),
       h('label', { class: 'check' }, h('input', { type: 'checkbox', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }), 'Only what is set'),
+      about.type === 'broker' && about.mayAlter && h(Opener, { label: 'Add a setting' }, onClose => h(Add, { ...about, onClose })),
       h('span', { class: 'total', role: 'status' }, counted(found.length, 'setting'))
     ),
     found.length > 0
@@ -57,6 +58,17 @@ function Items({ items, ...about }) {
         })
       : h(Empty, { key: 'empty' }, items.length === 0 ? 'Nothing is set.' : 'No setting is like that.')
   ]
+}
+
+/** For what is listed only once it is set: the defaults of all nodes, settings of one listener, throttles of replication. */
+function Add({ type, name, reload, onClose }) {
+  const body = ({ setting, value }) => ({ type, name, set: { [setting.trim()]: value }, delete: [] })
+  return h(
+    Ask,
+    { title: 'Add a setting', action: 'Add', act: sends('configs/alter', body, ({ set }) => `${Object.keys(set)} was set.`), onClose, onDone: reload },
+    h(Field, { label: 'Name', name: 'setting', required: true, placeholder: 'log.retention.ms', autofocus: true }),
+    h(Field, { label: 'Value', name: 'value' })
+  )
 }
 
 function Name({ each }) {
