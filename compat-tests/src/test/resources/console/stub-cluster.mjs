@@ -226,6 +226,8 @@ export function cluster() {
         voters: [1, 2, 3].map(id => ({ id, logEndOffset: BIG, lag: id === 3 ? 1200 : 0, lastCaughtUp: Date.now() - (id === 3 ? 90_000 : 100) })),
         observers: []
       }),
+      'client-metrics/values': parameters =>
+        page([{ clientId: MARKUP, instanceId: 'a', host: '127.0.0.1', name: RIGHT_TO_LEFT, attributes: { topic: MARKUP }, counter: false, value: 0.125 }], each => each.name, parameters),
       'client-metrics': parameters => page([...subscriptions.values()], each => each.name, parameters)
     },
 

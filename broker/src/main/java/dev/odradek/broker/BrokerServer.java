@@ -528,6 +528,7 @@ final class BrokerServer {
                 endOffsets(RemoteEnds.TIMEOUT_MS),
                 replication.context().meters(),
                 logs,
+                clientMetrics.metrics(),
                 () ->
                         dispatcher.counts().stream()
                                 .mapToLong(RequestDispatcher.RequestCount::requests)

@@ -5,6 +5,7 @@ import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.telemetry.ClientMetrics;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.ClusterImage;
 import java.util.function.IntSupplier;
@@ -30,6 +31,7 @@ public record ConsoleNode(
         EndOffsets ends,
         BrokerMeters meters,
         LogDirectories logs,
+        ClientMetrics clientMetrics,
         LongSupplier requestCount,
         LongSupplier connectionCount,
         Clock clock) {}

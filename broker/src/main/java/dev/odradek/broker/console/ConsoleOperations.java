@@ -73,6 +73,7 @@ public final class ConsoleOperations {
                                 .operations(),
                         new GroupsApi(node, rights, topics, groups, offsets, requests).operations(),
                         configs.operations(),
+                        new ClientValuesApi(node, rights).operations(),
                         new UsersApi(requests, means.random()).operations(),
                         new AclsApi(requests).operations(),
                         new QuotasApi(requests).operations(),

@@ -37,6 +37,7 @@ public final class OperationTable {
                         (_, _) -> {},
                         new BrokerMeters(clock),
                         null,
+                        null,
                         () -> 0,
                         () -> 0,
                         clock);

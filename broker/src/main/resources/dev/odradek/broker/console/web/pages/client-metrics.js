@@ -1,17 +1,48 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
-import { duration } from '../ui/numbers.js'
+import { duration, measured } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
+import { Tabs } from '../ui/tabs.js'
 import { plain, Typed } from '../ui/text.js'
 
 const SETTINGS = ['metrics', 'interval.ms', 'match']
 
 export function ClientMetrics({ route, me }) {
+  const pages = {
+    '': ['Subscriptions', () => h(Subscriptions, { route, me })],
+    ...(me.may.describeCluster && { values: ['Values', () => h(Values, { route, me })] })
+  }
+  return h('div', null, h('h1', { tabIndex: -1 }, 'Metrics of clients'), h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages }))
+}
+
+function Values({ route, me }) {
+  const pairs = attributes => Object.entries(attributes).map(pair => pair.join('='))
+  return h(
+    'div',
+    null,
+    h('p', null, `What clients have pushed to node ${me.nodeId} last. Each client pushes to one node.`),
+    h(List, {
+      path: 'client-metrics/values',
+      noun: 'value',
+      route,
+      keyOf: each => JSON.stringify([each.instanceId, each.name, each.attributes, each.counter]),
+      empty: 'No client has pushed metrics to this node lately.',
+      columns: () => [
+        { name: 'Client', cell: each => h(Typed, { text: each.clientId }) },
+        { name: 'Host', cell: each => each.host },
+        { name: 'Metric', cell: each => h(Typed, { text: each.name }) },
+        { name: 'Attributes', cell: each => h(Typed, { text: pairs(each.attributes).join(', ') || '–' }) },
+        { name: 'Value', cell: each => measured(each.value), isNumber: true }
+      ]
+    })
+  )
+}
+
+function Subscriptions({ route, me }) {
   const mayAlter = me.may.alterConfigs
   return h(
     'div',
     null,
-    h('h1', { tabIndex: -1 }, 'Metrics of clients'),
     h('p', null, 'Which clients are asked to push which of their metrics to the cluster.'),
     h(List, {
       path: 'client-metrics',

@@ -6,6 +6,9 @@ const short = new Intl.NumberFormat('en-US', { maximumSignificantDigits: 3 })
 
 export const count = n => (n == null ? NONE : grouped.format(n))
 
+/** Any number: small ones keep three digits. */
+export const measured = n => (n != null && Math.abs(Number(n)) < 100 ? short.format(n) : count(n))
+
 /** `1 partition`, `2 partitions`. */
 export const counted = (n, noun) => `${count(n)} ${noun}${Number(n) === 1 ? '' : 's'}`
 
