@@ -176,7 +176,6 @@ export function cluster() {
         return {
           ...topic,
           partitions: { total: partitions.length, items: some.map(({ records, ...each }) => each), next: rest ? some.at(-1).id : null },
-          configs: items('topic', name),
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }
         }
       },

@@ -129,15 +129,6 @@ final class ConfigsApi {
         return new JsonObject().with("items", describe(visitor, resource(visitor, input)));
     }
 
-    boolean maySeeTopic(Visitor visitor, String name) {
-        return rights.may(visitor, DESCRIBE_CONFIGS, TOPIC, name);
-    }
-
-    /// The settings of a topic that exists.
-    List<JsonObject> ofTopic(Visitor visitor, String name) {
-        return describe(visitor, ConfigResource.topic(name));
-    }
-
     private List<JsonObject> describe(Visitor visitor, ConfigResource resource) {
         var request = new DescribeConfigsRequest().includeDocumentation(true);
         request.resources()

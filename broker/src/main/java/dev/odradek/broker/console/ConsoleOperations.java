@@ -67,8 +67,7 @@ public final class ConsoleOperations {
         return Stream.of(
                         new OverviewApi(node, rights, topics, groups, changes, means.workers())
                                 .operations(),
-                        new TopicsApi(node, rights, topics, offsets, configs, requests)
-                                .operations(),
+                        new TopicsApi(node, rights, topics, offsets, requests).operations(),
                         new RecordsApi(node, rights, topics, offsets, requests, means.random())
                                 .operations(),
                         new GroupsApi(node, rights, topics, groups, offsets, requests).operations(),

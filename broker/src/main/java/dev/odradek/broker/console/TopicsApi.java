@@ -8,6 +8,7 @@ import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.CREATE;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.AclOperation.WRITE;
 import static dev.odradek.metadata.ResourceType.TOPIC;
@@ -46,7 +47,6 @@ final class TopicsApi {
     private final Rights rights;
     private final Topics topics;
     private final Offsets offsets;
-    private final ConfigsApi configs;
     private final NodeRequests requests;
 
     /// Names of topics with problems.
@@ -57,13 +57,11 @@ final class TopicsApi {
             Rights rights,
             Topics topics,
             Offsets offsets,
-            ConfigsApi configs,
             NodeRequests requests) {
         this.node = node;
         this.rights = rights;
         this.topics = topics;
         this.offsets = offsets;
-        this.configs = configs;
         this.requests = requests;
     }
 
@@ -170,13 +168,11 @@ final class TopicsApi {
                                         new TopicPartition(name, each.getKey()),
                                         each.getValue(),
                                         ranges.getOrDefault(each.getKey(), Offsets.UNKNOWN)));
-        boolean seesConfigs = configs.maySeeTopic(visitor, name);
         return new JsonObject()
                 .with("name", name)
                 .with("id", topic.id().toString())
                 .with("internal", InternalTopics.isInternal(name))
                 .with("partitions", partitions)
-                .with("configs", seesConfigs ? configs.ofTopic(visitor, name) : null)
                 .with(
                         "may",
                         new JsonObject()
@@ -184,7 +180,9 @@ final class TopicsApi {
                                 .with("alter", rights.may(visitor, ALTER, TOPIC, name))
                                 .with("read", rights.may(visitor, READ, TOPIC, name))
                                 .with("write", rights.may(visitor, WRITE, TOPIC, name))
-                                .with("seeConfigs", seesConfigs)
+                                .with(
+                                        "seeConfigs",
+                                        rights.may(visitor, DESCRIBE_CONFIGS, TOPIC, name))
                                 .with(
                                         "alterConfigs",
                                         rights.may(visitor, ALTER_CONFIGS, TOPIC, name)));
