@@ -19,7 +19,8 @@ final class Topics {
     /// What a visitor may know of, as long as neither topics nor rights change.
     ///
     /// @param list by name
-    record Seen(TopicsImage of, long rights, List<TopicImage> list, Counts counts) {
+    /// @param counts of that list, which few pages need
+    record Seen(TopicsImage of, long rights, List<TopicImage> list, FromTopics<Counts> counts) {
         @SuppressWarnings("ReferenceEquality") // to compare all topics would take longer
         boolean isOf(TopicsImage topics, long changes) {
             return of == topics && rights == changes;
@@ -61,7 +62,12 @@ final class Topics {
                             TOPIC,
                             List.copyOf(topics.byName().values()),
                             TopicImage::name);
-            known = new Seen(topics, changes, allowed, ClusterCounts.of(allowed));
+            known =
+                    new Seen(
+                            topics,
+                            changes,
+                            allowed,
+                            new FromTopics<>(_ -> ClusterCounts.of(allowed)));
             visitor.topics(known);
         }
         return known;
@@ -69,6 +75,8 @@ final class Topics {
 
     /// @param seesAll whether the visitor may know how many there are
     Counts counts(Visitor visitor, ClusterImage image, boolean seesAll) {
-        return seesAll ? counts.of(image.topics()) : seen(visitor, image.topics()).counts();
+        return seesAll
+                ? counts.of(image.topics())
+                : seen(visitor, image.topics()).counts().of(image.topics());
     }
 }
