@@ -350,7 +350,7 @@ export const VIEWS = {
     await hands.enter('wide')
     await hands.hasFocus('Groups / wide')
     await hands.enter('Show more')
-    await hands.shown('400 of 450 partitions')
+    await hands.shown('300 of 450 partitions')
     await hands.keys.press('Enter')
     // All is shown, and the button has gone.
     await hands.page.locator('.pager').waitFor({ state: 'detached' })

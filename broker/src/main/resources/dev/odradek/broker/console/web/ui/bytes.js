@@ -1,7 +1,7 @@
 import { h } from './dom.js'
 import { indent } from './json.js'
 import { bytes, count } from './numbers.js'
-import { Typed } from './text.js'
+import { beginning, Typed } from './text.js'
 
 // Keys, values and headers of records: `{ text }` or `{ base64 }`, cut off where they are long, or null.
 
@@ -12,16 +12,17 @@ export const FORMATS = [
   ['hex', 'hex']
 ]
 
-const GLANCE = 64
+const GLANCE_LETTERS = 110
+const NARROW_LETTERS = 40
 const HEX_MAX = 65_536
 
-/** One line of it, for a table. */
+/** Its beginning, for a table. */
 export function Glance({ data }) {
   if (data == null) return h('em', null, 'null')
-  const text = data.text ?? hex(bytesOf(data).subarray(0, GLANCE))
+  const text = data.text ?? hex(bytesOf(data).subarray(0, GLANCE_LETTERS))
   if (text === '') return h('em', null, 'empty')
-  const isLonger = data.truncated || (data.text ?? data.base64).length > GLANCE * (data.text == null ? 1.4 : 3)
-  return h('code', { class: 'glance' }, h(Typed, { text: text.slice(0, GLANCE * 3) }), isLonger && '…')
+  const shown = beginning(text, GLANCE_LETTERS)
+  return h('code', { class: text.length > NARROW_LETTERS ? 'glance wide' : 'glance' }, h(Typed, { text: shown }), shown !== text && '…')
 }
 
 /** All that there is of it. */

@@ -3,7 +3,7 @@ import { Ask, Field, Opener, sends } from './form.js'
 import { counted } from './numbers.js'
 import { useServer } from './server.js'
 import { Badge, Empty, Loaded } from './states.js'
-import { Search, Table } from './table.js'
+import { LongTable, Search } from './table.js'
 import { plain, Typed } from './text.js'
 
 /** Lines of `name=value`, as an object. */
@@ -18,6 +18,8 @@ export function read(lines) {
   )
 }
 
+export const settingsRequest = (type, name) => ['configs', { type, name }]
+
 /**
  * The settings of a topic, a node, a group or what clients push, with where each value comes from.
  *
@@ -25,7 +27,7 @@ export function read(lines) {
  * @param name of whose settings these are; empty for the default of all nodes
  */
 export function Settings({ type, name, mayAlter }) {
-  const from = useServer('configs', { type, name })
+  const from = useServer(...settingsRequest(type, name))
   return h(Loaded, { from, children: ({ items }) => h(Items, { items, type, name, mayAlter, reload: from.reload }) })
 }
 
@@ -44,9 +46,10 @@ function Items({ items, ...about }) {
       h('span', { class: 'total', role: 'status' }, counted(found.length, 'setting'))
     ),
     found.length > 0
-      ? h(Table, {
+      ? h(LongTable, {
           key: 'table',
           caption: 'Settings',
+          noun: 'setting',
           rows: found,
           keyOf: each => each.name,
           columns: [
@@ -71,10 +74,15 @@ function Add({ type, name, reload, onClose }) {
   )
 }
 
+/** The documentation is made when somebody opens it. */
 function Name({ each }) {
-  return each.documentation
-    ? h('details', null, h('summary', null, h(Typed, { text: each.name })), h('p', null, h(Typed, { text: each.documentation, lines: true })))
-    : h(Typed, { text: each.name })
+  const [isOpen, setOpen] = useState(false)
+  const name = h(Typed, { text: each.name })
+  if (!each.documentation) return name
+  return [
+    h('button', { key: 'name', type: 'button', class: 'more', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) }, name),
+    isOpen && h('p', { key: 'documentation', class: 'documentation' }, h(Typed, { text: each.documentation, lines: true }))
+  ]
 }
 
 function Value({ each }) {

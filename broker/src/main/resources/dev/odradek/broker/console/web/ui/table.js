@@ -1,23 +1,16 @@
-import { Fragment, h, useEffect, useLayoutEffect, useRef, useState } from './dom.js'
+import { h, useEffect, useLayoutEffect, useRef, useState } from './dom.js'
 import { count, counted } from './numbers.js'
 import { go, to } from './route.js'
 import { useServer } from './server.js'
 import { Empty, Loaded } from './states.js'
 
-/** Rows that fill a screen. */
-const AT_FIRST = 40
-
 /**
- * What can be seen is drawn first, and all else right after it.
- *
  * @param columns each `{ name, cell, isNumber }`, where `cell` makes the content from a row; the first names the row
  * @param keyOf what tells a row from the others
  * @param below makes from a row what is shown under it, if anything
  */
 export function Table({ caption, columns, rows, keyOf, below = () => null }) {
-  const kind = column => (column.isNumber ? 'number' : undefined)
-  const [isSeen, setSeen] = useState(false)
-  useEffect(() => setSeen(true), [])
+  const looks = columns.map((each, i) => ({ ...(i === 0 && { scope: 'row' }), ...(each.isNumber && { class: 'number' }) }))
   return h(
     'div',
     { class: 'scroll', role: 'region', 'aria-label': caption, tabIndex: 0 },
@@ -25,36 +18,28 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
       'table',
       null,
       h('caption', { class: 'for-readers' }, caption),
-      h('thead', null, h('tr', null, columns.map(each => h('th', { key: each.name, scope: 'col', class: kind(each) }, each.name)))),
+      h('thead', null, h('tr', null, columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name)))),
       h(
         'tbody',
         null,
-        (isSeen ? rows : rows.slice(0, AT_FIRST)).map(row => {
+        rows.flatMap(row => {
+          const key = keyOf(row)
           const more = below(row)
-          return h(
-            Fragment,
-            { key: keyOf(row) },
-            h(
-              'tr',
-              null,
-              columns.map((each, column) =>
-                column === 0
-                  ? h('th', { key: each.name, scope: 'row', class: kind(each) }, each.cell(row))
-                  : h('td', { key: each.name, class: kind(each) }, each.cell(row))
-              )
-            ),
-            more && h('tr', null, h('td', { colSpan: columns.length, class: 'below' }, h('div', null, more)))
-          )
+          const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', looks[i], each.cell(row)))
+          return more
+            ? [h('tr', { key, class: 'opened' }, cells), h('tr', { key: `below ${key}` }, h('td', { colSpan: columns.length, class: 'below' }, h('div', null, more)))]
+            : h('tr', { key }, cells)
         })
       )
     )
   )
 }
 
-/** Rows that are all here already, some hundred at a time. */
+/** Rows that are all here already: at first as many as a page of a list has. */
 export function LongTable({ rows, noun, ...table }) {
+  const AT_FIRST = 100
   const STEP = 200
-  const [shown, setShown] = useState(STEP)
+  const [shown, setShown] = useState(AT_FIRST)
   return h(
     'div',
     null,
