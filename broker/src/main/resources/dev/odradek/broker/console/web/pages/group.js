@@ -2,8 +2,8 @@ import { h } from '../ui/dom.js'
 import { Ask, Opener, sends } from '../ui/form.js'
 import { count, counted, duration, plus } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
-import { useServer } from '../ui/server.js'
-import { Settings } from '../ui/settings.js'
+import { useAhead, useServer } from '../ui/server.js'
+import { Settings, settingsRequest } from '../ui/settings.js'
 import { Empty, Facts, Loaded } from '../ui/states.js'
 import { LongTable } from '../ui/table.js'
 import { Tabs } from '../ui/tabs.js'
@@ -13,6 +13,7 @@ import { Reset } from './reset.js'
 export function Group({ route }) {
   const [, id, tab = ''] = route.parts
   const from = useServer('group', { id }, 3000)
+  useAhead(from, tab === 'settings' && settingsRequest('group', id))
   return h(
     'div',
     null,

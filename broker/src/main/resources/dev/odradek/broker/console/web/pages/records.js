@@ -1,7 +1,7 @@
 import { Data, FORMATS, Glance } from '../ui/bytes.js'
 import { h, useLayoutEffect, useRef, useState } from '../ui/dom.js'
 import { Ask, Field, filled, Opener, sends } from '../ui/form.js'
-import { places, useLive } from '../ui/live.js'
+import { liveRequest, places, useLive } from '../ui/live.js'
 import { count, counted, time, whole } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
 import { useServer } from '../ui/server.js'
@@ -17,6 +17,12 @@ const FROM = [
   ['time', 'a time'],
   ['live', 'now on (live)']
 ]
+
+/** What the page with these parameters asks first. */
+export function recordsRequest(topic, { partition, from = 'last', at, limit = LIMIT }) {
+  if (from === 'live') return liveRequest(topic, partition)
+  return ['records', from === 'places' ? { topic, limit, from: at } : { topic, partition, limit, [from]: from === 'last' ? limit : at }]
+}
 
 export function Records({ topic, route }) {
   const { parameters } = route
@@ -78,8 +84,8 @@ function Choice({ topic, parameters }) {
 }
 
 function Stored({ topic, parameters, format }) {
-  const { partition, from = 'last', at, limit = LIMIT } = parameters
-  const server = useServer('records', from === 'places' ? { topic, limit, from: at } : { topic, partition, limit, [from]: from === 'last' ? limit : at })
+  const { partition, from = 'last', limit = LIMIT } = parameters
+  const server = useServer(...recordsRequest(topic, parameters))
   return h(Loaded, {
     from: server,
     children: ({ records, start, end, nextOffset, next }) => [
@@ -101,7 +107,7 @@ function Live({ topic, partition, format }) {
   return h(
     'div',
     null,
-    failure ? h(Problem, { failure }) : h('p', { class: 'live', role: 'status' }, isLive ? 'Live: the newest record is on top.' : 'Loading …'),
+    failure ? h(Problem, { failure }) : h('p', { class: isLive ? 'live' : 'loading', role: 'status' }, isLive ? 'Live: the newest record is on top.' : 'Loading …'),
     records.length > 0 && h(Rows, { records, format }),
     isLive && records.length === 0 && h(Empty, null, 'There is no record yet.')
   )

@@ -2,18 +2,19 @@ import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
 import { bytes, count, minus } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
-import { useServer } from '../ui/server.js'
-import { Settings } from '../ui/settings.js'
+import { useAhead, useServer } from '../ui/server.js'
+import { Settings, settingsRequest } from '../ui/settings.js'
 import { Badge, Facts, Loaded } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { Tabs } from '../ui/tabs.js'
 import { plain, Typed } from '../ui/text.js'
-import { Records } from './records.js'
+import { Records, recordsRequest } from './records.js'
 
 export function Topic({ route }) {
   const [, name, tab = ''] = route.parts
   const { after } = route.parameters
   const from = useServer('topic', { name, after: tab === '' ? after : undefined }, 5000)
+  useAhead(from, tab === 'records' ? recordsRequest(name, route.parameters) : tab === 'settings' && settingsRequest('topic', name))
   return h(
     'div',
     null,

@@ -1,7 +1,7 @@
-import { useEffect, useState } from './dom.js'
+import { useLayoutEffect, useState } from './dom.js'
 import { get } from './server.js'
 
-const AT_FIRST = 20
+const AT_FIRST = 50
 const KEPT = 500
 const WAIT_MS = 5000
 const PAUSE_MS = 500
@@ -13,7 +13,7 @@ const PAUSE_MS = 500
  */
 export function useLive(topic, partition) {
   const [state, setState] = useState({ records: [] })
-  useEffect(() => {
+  useLayoutEffect(() => {
     const end = new AbortController()
     const show = records => setState(before => ({ records: [...records.toReversed(), ...before.records].slice(0, KEPT), isLive: true }))
     setState({ records: [] })
@@ -25,8 +25,10 @@ export function useLive(topic, partition) {
   return state
 }
 
+export const liveRequest = (topic, partition) => ['records', { topic, partition, last: AT_FIRST, limit: AT_FIRST }]
+
 async function follow(topic, partition, show, signal) {
-  const last = await get('records', { topic, partition, last: AT_FIRST }, signal)
+  const last = await get(...liveRequest(topic, partition), signal)
   let next = partition == null ? last.next : { [partition]: last.nextOffset }
   show(last.records)
   while (!signal.aborted) {

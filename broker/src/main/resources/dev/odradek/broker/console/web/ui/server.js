@@ -2,7 +2,7 @@ import { useLayoutEffect, useState } from './dom.js'
 import { read, write } from './json.js'
 import { given } from './route.js'
 
-const API = new URL('../api/', import.meta.url)
+const API = new URL('/console/api/', import.meta.url)
 
 /** The node refused, or did not answer. Its message is for the visitor. */
 export class Failure extends Error {
@@ -13,10 +13,34 @@ export class Failure extends Error {
   }
 }
 
+/** Answers that `useAhead` has asked for and nobody has taken yet, by their address. */
+const ahead = new Map()
+
+const addressOf = (path, parameters) => new URL(`${path}?${new URLSearchParams(given(parameters))}`.replace(/\?$/, ''), API)
+
 export function get(path, parameters = {}, signal = undefined) {
-  const address = new URL(path, API)
-  address.search = new URLSearchParams(given(parameters))
-  return answer(address, { signal })
+  const address = addressOf(path, parameters)
+  const asked = ahead.get(address.href)
+  ahead.delete(address.href)
+  return asked?.finally(() => signal?.throwIfAborted()) ?? answer(address, { signal })
+}
+
+/**
+ * Asks now for what a part of the page will `get` once `from` has its answer, so that the two requests do not wait for each other.
+ *
+ * @param request its path and parameters; false where there is none
+ */
+export function useAhead(from, request) {
+  const address = request && addressOf(...request)
+  const isFirst = !from.data && !from.failure && !document.hidden
+  useLayoutEffect(() => {
+    if (!address || !isFirst) return undefined
+    const asked = answer(address, {})
+    // Whoever takes it shows the failure.
+    asked.catch(() => {})
+    ahead.set(address.href, asked)
+    return () => ahead.delete(address.href)
+  }, [String(address), from.failure])
 }
 
 export function post(path, body = {}) {
