@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,6 +234,28 @@ class ConsolePagesTest {
         assertThat(again.content).isEmpty();
     }
 
+    @Test
+    void whatTheFirstPageNamesIsNeverAskedForAgain() {
+        Got page = ask(get("/console/index.html"));
+        assertThat(page.headers).containsEntry("Cache-Control", "no-cache");
+        List<String> named =
+                Pattern.compile("/console/[^\"]+")
+                        .matcher(page.content)
+                        .results()
+                        .map(MatchResult::group)
+                        .toList();
+        // It is imported by what is imported.
+        assertThat(named).anyMatch(path -> path.endsWith("/ui/bytes.js"));
+        for (String path : named) {
+            assertThat(ask(get(path)).headers)
+                    .as(path)
+                    .containsEntry("Cache-Control", "max-age=31536000, immutable");
+        }
+        Got ofAnotherRelease = ask(get("/console/v1-00000000/main.js"));
+        assertThat(ofAnotherRelease.status).isEqualTo(200);
+        assertThat(ofAnotherRelease.headers).containsEntry("Cache-Control", "no-cache");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -241,6 +265,7 @@ class ConsolePagesTest {
                 "../package-info.class",
                 "x/../tested.js",
                 "./tested.js",
+                "v1-00000000/../tested.js",
                 "/tested.js",
                 "tested.js/",
                 "tested.js\u0000.js",
