@@ -27,7 +27,8 @@ export const settingsRequest = (type, name) => ['configs', { type, name }]
  * @param name of whose settings these are; empty for the default of all nodes
  */
 export function Settings({ type, name, mayAlter }) {
-  const from = useServer(...settingsRequest(type, name))
+  // A node may hear of a change a moment after the controller has confirmed it.
+  const from = useServer(...settingsRequest(type, name), 5000)
   return h(Loaded, { from, children: ({ items }) => h(Items, { items, type, name, mayAlter, reload: from.reload }) })
 }
 
