@@ -3,7 +3,9 @@
 // whose name is markup.
 import assert from 'node:assert/strict'
 import { withConsole } from './browser.mjs'
+import { movingReplicas, runningClients, stoppedClients } from './cluster.mjs'
 import { CHANGES, Hands, VIEWS } from './keyboard.mjs'
+import { measure } from './speed.mjs'
 
 const [what, base, pictures] = process.argv.slice(2)
 
@@ -25,29 +27,13 @@ const PAGES = [
   'quotas',
   'moves',
   'quorum',
-  'client-metrics'
+  'client-metrics',
+  'client-metrics/values'
 ]
 
 const step = (name, act) => {
   console.log(name)
   return act()
-}
-
-/** Runs in the browser: follows a link to each page, and waits for the frame that has all of it. */
-async function drawn(addresses) {
-  const frame = () => new Promise(done => requestAnimationFrame(() => setTimeout(done)))
-  const times = {}
-  for (const address of addresses) {
-    const link = document.createElement('a')
-    link.href = `#/${address}`
-    const start = performance.now()
-    link.click()
-    await new Promise(done => addEventListener('hashchange', () => setTimeout(done), { once: true }))
-    do await frame()
-    while (document.querySelector('.loading, [aria-busy=true]'))
-    times[address] = performance.now() - start
-  }
-  return times
 }
 
 const tests = {
@@ -249,21 +235,7 @@ const tests = {
   },
 
   /** Replicas on their way, which takes more nodes than one. */
-  async moves() {
-    await withConsole({ base, pictures }, async (page, look) => {
-      const dialog = page.getByRole('dialog')
-      await look.at('#/moves')
-      await page.getByRole('button', { name: 'Move a partition' }).click()
-      await dialog.getByLabel('Topic').fill('orders')
-      await dialog.getByLabel('Partition').fill('2')
-      await dialog.getByLabel('Replicas').fill('4, 1, 2')
-      await look.check('move')
-      await dialog.getByRole('button', { name: 'Move' }).click()
-      await page.getByRole('button', { name: 'Cancel the move of orders, partition 2' }).click()
-      await dialog.getByRole('button', { name: 'Cancel the move' }).click()
-      await page.getByText('No replica is on its way').waitFor()
-    })
-  },
+  moves: () => withConsole({ base, pictures }, movingReplicas),
 
   /** A page that nobody looks at asks nothing, and goes on when somebody does. */
   async hidden() {
@@ -349,25 +321,11 @@ const tests = {
     })
   },
 
-  /** Prints how long each page takes from the click until all of it is drawn, on the cluster of `ConsoleSpeedIT`. */
-  async speed() {
-    await withConsole({ base, pictures }, async (page, look) => {
-      await look.at('')
-      await page.getByLabel('User').fill('alice')
-      await page.getByLabel('Password').fill('alice-secret')
-      await page.keyboard.press('Enter')
-      await page.getByRole('heading', { name: 'Nodes' }).waitFor()
-      console.log('ms from the click to the page: first, then median')
-      const pages = PAGES.map(each => each.replace('orders', 'topic-00006').replace('billing', 'group-00006'))
-      const rounds = []
-      for (let i = 0; i < 10; i++) rounds.push(await page.evaluate(drawn, [...pages.slice(1), '']))
-      for (const each of pages) {
-        const [first, ...others] = rounds.map(round => round[each])
-        const median = others.sort((a, b) => a - b)[Math.floor(others.length / 2)]
-        console.log(`${each.padEnd(40)} ${first.toFixed(1).padStart(6)} ${median.toFixed(1).padStart(6)}`)
-      }
-    })
-  },
+  speed: () => withConsole({ base, pictures }, measure),
+
+  running: () => withConsole({ base, pictures }, runningClients),
+
+  stopped: () => withConsole({ base, pictures }, stoppedClients),
 
   /** What people and programs have typed stays text. */
   async text() {

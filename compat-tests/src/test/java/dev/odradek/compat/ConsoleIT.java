@@ -38,7 +38,6 @@ class ConsoleIT {
     void everyPageIsForEverybody() {
         try (ConsoleStub stub = ConsoleStub.start()) {
             Browser.run("pages", stub.address());
-            Browser.run("moves", stub.address());
             Browser.run("hidden", stub.address());
             Browser.run("keyboard", stub.address());
         }

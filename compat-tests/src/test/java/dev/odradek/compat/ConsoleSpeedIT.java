@@ -14,13 +14,26 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,9 +43,13 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +57,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Prints how long the console takes for each answer and page, from the first request after a start
 /// on. Runs only with `-Dodradek.console.topics=10000`: so many topics, with ten partitions each
-/// and a group to every second one.
+/// and a group to every second one. Fails where a page takes more than 100 ms in the median.
 @Tag("alone")
 @EnabledIfSystemProperty(named = "odradek.console.topics", matches = ".+")
 class ConsoleSpeedIT {
@@ -50,6 +67,9 @@ class ConsoleSpeedIT {
     private static final int ROUNDS = 20;
     private static final int RECORDS = 100;
     private static final int VALUE_BYTES = 100;
+
+    /// What a list shows at a time.
+    private static final int ROWS = 100;
 
     /// In the order in which the first page asks.
     private static final List<String> PATHS =
@@ -63,7 +83,14 @@ class ConsoleSpeedIT {
                     "records?topic=topic-00006&last=50",
                     "groups",
                     "group?id=group-00006",
-                    "configs?type=broker&name=1");
+                    "group?id=wide",
+                    "configs?type=broker&name=1",
+                    "users",
+                    "acls",
+                    "quotas",
+                    "moves",
+                    "quorum",
+                    "client-metrics");
 
     private final int port = Ports.free();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -75,12 +102,20 @@ class ConsoleSpeedIT {
             node.environment("KAFKA_HEAP_OPTS", "-Xmx1g");
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
             fill(node.bootstrap());
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                fillLists(admin);
+                joinWideGroup(admin, node.bootstrap());
+                beginMoves(admin, node);
+            }
 
             node.stop().start(Kind.ODRADEK);
             measure("alice, who may do everything", "alice");
             node.stop().start(Kind.ODRADEK);
             measure("eve, who may describe half of the topics", "eve");
-            System.out.println(Browser.run("speed", address("")));
+            // It pushes its metrics.
+            try (var _ = producer(node.bootstrap())) {
+                System.out.println(Browser.run("speed", address("")));
+            }
         }
     }
 
@@ -113,7 +148,7 @@ class ConsoleSpeedIT {
             var commits = new ArrayList<KafkaFuture<Void>>();
             var acls = new ArrayList<AclBinding>();
             for (int i = 0; i < TOPICS; i += 2) {
-                var offsets = Map.of(new TopicPartition(topic(i), 0), new OffsetAndMetadata(0));
+                var offsets = beginnings(List.of(topic(i)));
                 commits.add(
                         admin.alterConsumerGroupOffsets("group-%05d".formatted(i), offsets).all());
                 if (commits.size() % BATCH == 0) {
@@ -139,12 +174,15 @@ class ConsoleSpeedIT {
         }
     }
 
-    /// Leaves the groups on the first page behind.
+    /// Leaves the groups on the first page behind. Topic 6 gets control characters, topic 7 JSON.
     private static void produce(String bootstrap) throws Exception {
-        var serializer = new ByteArraySerializer();
-        try (var producer =
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", bootstrap), serializer, serializer)) {
+        try (var producer = producer(bootstrap)) {
+            String items = "{\"article\":4711,\"count\":2},".repeat(36);
+            for (int i = 0; i < PARTITIONS * RECORDS; i++) {
+                byte[] key = ("order-" + i).getBytes(StandardCharsets.UTF_8);
+                byte[] json = ("[" + i + "," + items + "null]").getBytes(StandardCharsets.UTF_8);
+                var _ = producer.send(new ProducerRecord<>(topic(7), key, json));
+            }
             for (int i = 0; i < Math.min(TOPICS, 200); i += 2) {
                 for (int record = 0; record < (i == 6 ? RECORDS : 1); record++) {
                     producer.send(new ProducerRecord<>(topic(i), 0, null, new byte[VALUE_BYTES]))
@@ -152,6 +190,93 @@ class ConsoleSpeedIT {
                 }
             }
         }
+    }
+
+    private static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
+        var bytes = new ByteArraySerializer();
+        return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes);
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> beginnings(List<String> topics) {
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (String topic : topics) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(0));
+            }
+        }
+        return offsets;
+    }
+
+    /// A full page of users, of quotas, and of subscriptions to the metrics of clients.
+    private static void fillLists(Admin admin) throws Exception {
+        var users = new ArrayList<UserScramCredentialAlteration>();
+        var quotas = new ArrayList<ClientQuotaAlteration>();
+        var subscriptions = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
+        var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+        var rate = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6));
+        for (int i = 0; i < ROWS; i++) {
+            String name = "team-" + i;
+            users.add(new UserScramCredentialUpsertion(name, scram, "secret"));
+            quotas.add(
+                    new ClientQuotaAlteration(new ClientQuotaEntity(Map.of("user", name)), rate));
+            subscriptions.put(
+                    new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name),
+                    List.of(
+                            set("metrics", "org.apache.kafka.producer."),
+                            set("interval.ms", "1000")));
+        }
+        admin.alterUserScramCredentials(users).all().get();
+        admin.alterClientQuotas(quotas).all().get();
+        admin.incrementalAlterConfigs(subscriptions).all().get();
+    }
+
+    private static AlterConfigOp set(String name, String value) {
+        return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+    }
+
+    /// A group that reads 1,000 partitions. Its member is static, and so stays after its end.
+    private static void joinWideGroup(Admin admin, String bootstrap) throws Exception {
+        List<String> topics = IntStream.range(0, ROWS).mapToObj(ConsoleSpeedIT::topic).toList();
+        admin.alterConsumerGroupOffsets("wide", beginnings(topics)).all().get();
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers", bootstrap,
+                        "group.id", "wide",
+                        "group.instance.id", "only",
+                        "session.timeout.ms", "1800000",
+                        "enable.auto.commit", "false");
+        var bytes = new ByteArrayDeserializer();
+        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+            consumer.subscribe(topics);
+            assertThat(consumer.poll(Duration.ofMinutes(1)).count()).isPositive();
+        }
+    }
+
+    /// A full page of moves that do not end: they lead to a broker that has stopped.
+    private static void beginMoves(Admin admin, Node first) throws Exception {
+        String listener = "PLAINTEXT://127.0.0.1:" + Ports.free();
+        var settings =
+                Map.of(
+                        "node.id",
+                        "2",
+                        "process.roles",
+                        "broker",
+                        "listeners",
+                        listener,
+                        "advertised.listeners",
+                        listener,
+                        "controller.quorum.bootstrap.servers",
+                        first.bootstrap("CONTROLLER"));
+        try (Node second = Node.create("console-speed-2", settings)) {
+            second.format(Kind.ODRADEK, List.of()).start(Kind.ODRADEK).stop();
+        }
+        var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        for (int i = 0; i < ROWS; i++) {
+            moves.put(
+                    new TopicPartition(topic(ROWS + i), 0),
+                    Optional.of(new NewPartitionReassignment(List.of(2))));
+        }
+        admin.alterPartitionReassignments(moves).all().get();
     }
 
     private static String topic(int number) {
