@@ -117,6 +117,14 @@ const tests = {
         await page.getByText(MARKUP).waitFor()
         await look.check('live')
       })
+      await step('the last records, again', async () => {
+        await look.at('#/topics/made/records')
+        await button('Produce a record').click()
+        await fill('Key', 'a later key')
+        await confirm('Produce')
+        await row('a later key').waitFor()
+        await Promise.all([page.waitForResponse(/api\/records\?/), button('Read').click()])
+      })
       await step('records from an offset', async () => {
         await look.at('#/topics/orders/records')
         await page.getByLabel('From').selectOption('offset')

@@ -27,15 +27,16 @@ export function recordsRequest(topic, { partition, from = 'last', at, limit = LI
 export function Records({ topic, route }) {
   const { parameters } = route
   const { from = 'last', partition, as = '' } = parameters
+  const [turn, setTurn] = useState(0)
   return h(
     'div',
     null,
-    h(Choice, { topic, parameters }),
-    from === 'live' ? h(Live, { topic: topic.name, partition, format: as }) : h(Stored, { topic: topic.name, parameters, format: as })
+    h(Choice, { topic, parameters, readAgain: () => setTurn(n => n + 1) }),
+    from === 'live' ? h(Live, { topic: topic.name, partition, format: as }) : h(Stored, { key: turn, topic: topic.name, parameters, format: as })
   )
 }
 
-function Choice({ topic, parameters }) {
+function Choice({ topic, parameters, readAgain }) {
   const asked = FROM.some(([name]) => name === parameters.from) ? parameters.from : 'last'
   const [from, setFrom] = useState(asked)
   const [failure, setFailure] = useState()
@@ -56,7 +57,11 @@ function Choice({ topic, parameters }) {
     } else if (at === null || Number.isNaN(at)) {
       setFailure(new Error(`“${fields.at}” is no ${from}.`))
     } else {
-      go(to(['topics', topic.name, 'records'], { ...fields, at }))
+      const wanted = { ...fields, at }
+      const request = each => to([], recordsRequest(topic.name, each)[1])
+      // Another format alone is for the records that are shown.
+      if (request(wanted) === request(parameters) && fields.as === (parameters.as ?? '')) readAgain()
+      go(to(['topics', topic.name, 'records'], wanted))
     }
   }
   return h(
@@ -78,7 +83,7 @@ function Choice({ topic, parameters }) {
     from !== 'live' && h(Field, { label: 'At most', name: 'limit', options: ['50', '100', '200', '500'], defaultValue: parameters.limit ?? String(LIMIT) }),
     h(Field, { label: 'Show', name: 'as', options: FORMATS, defaultValue: parameters.as ?? '' }),
     h('button', { class: 'main' }, 'Read'),
-    topic.may.write && h(Opener, { label: 'Produce a record' }, onClose => h(Produce, { topic, onClose })),
+    topic.may.write && h(Opener, { label: 'Produce a record' }, onClose => h(Produce, { topic, onClose, onDone: readAgain })),
     failure && h(Problem, { failure })
   )
 }
@@ -153,7 +158,7 @@ const Whole = ({ record, format }) => [
   ])
 ]
 
-function Produce({ topic, onClose }) {
+function Produce({ topic, ...dialog }) {
   const text = value => (value === '' ? null : { text: value })
   const body = ({ partition, key, value, isNull, headers }) => ({
     topic: topic.name,
@@ -174,7 +179,7 @@ function Produce({ topic, onClose }) {
       title: 'Produce a record',
       action: 'Produce',
       act: sends('records/produce', body, (_, { partition, offset }) => `The record has offset ${offset} in partition ${partition}.`),
-      onClose
+      ...dialog
     },
     h(Field, { label: 'Partition', name: 'partition', type: 'number', min: 0, max: topic.partitions.total - 1, placeholder: 'by the key', hint: `0 to ${count(topic.partitions.total - 1)}` }),
     h(Field, { label: 'Key', name: 'key', hint: 'None when it is empty.' }),
