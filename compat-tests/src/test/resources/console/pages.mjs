@@ -227,7 +227,10 @@ const tests = {
         await button('Delete producers').click()
         await page.getByRole('dialog').getByRole('textbox').fill('producers')
         await confirm('Delete')
-        await isGone('org.apache.kafka.producer.')
+        await isGone('producers')
+        await page.getByRole('link', { name: 'Values' }).click()
+        await row('org.apache.kafka.producer.connection.count').filter({ hasText: 'pusher' }).waitFor()
+        await look.checkAll('values')
       })
       await step('settings of a node', async () => {
         await look.at('#/settings/node-1')
@@ -238,6 +241,15 @@ const tests = {
         await button('Reset log.cleaner.threads').click()
         await confirm('Reset')
         await said('was reset')
+      })
+      await step('settings of all nodes', async () => {
+        await page.getByRole('link', { name: 'All nodes' }).click()
+        await page.locator('[aria-current]', { hasText: 'All nodes' }).waitFor()
+        await button('Add a setting').click()
+        await fill('Name', 'log.retention.ms')
+        await fill('Value', '86400000')
+        await confirm('Add')
+        await row('86400000').filter({ hasText: 'all brokers' }).waitFor()
       })
     })
   },

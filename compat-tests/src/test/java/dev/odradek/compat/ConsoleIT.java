@@ -10,12 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,7 +54,12 @@ class ConsoleIT {
             node.format(Kind.ODRADEK).start(Kind.ODRADEK);
             fill(Map.of("bootstrap.servers", node.bootstrap()));
 
-            Browser.run("actions", address);
+            Map<String, Object> pusher =
+                    Map.of("bootstrap.servers", node.bootstrap(), "client.id", "pusher");
+            var bytes = new ByteArraySerializer();
+            try (var _ = new KafkaProducer<>(pusher, bytes, bytes)) {
+                Browser.run("actions", address);
+            }
             Browser.run("text", address);
         }
     }
@@ -111,6 +120,14 @@ class ConsoleIT {
                             new TopicPartition("orders", 1), new OffsetAndMetadata(RECORDS));
             admin.alterConsumerGroupOffsets("billing", offsets).all().get();
             admin.alterConsumerGroupOffsets(MARKUP, offsets).all().get();
+            var subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all");
+            var often =
+                    Stream.of(
+                                    new ConfigEntry("metrics", "*"),
+                                    new ConfigEntry("interval.ms", "1000"))
+                            .map(each -> new AlterConfigOp(each, AlterConfigOp.OpType.SET))
+                            .toList();
+            admin.incrementalAlterConfigs(Map.of(subscription, often)).all().get();
         }
     }
 }
