@@ -8,11 +8,11 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListGroupsResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +86,7 @@ final class Groups {
                                 visitor, broker.id(), Apis.LIST_GROUPS, new ListGroupsRequest()));
             }
         }
-        var byId = new TreeMap<String, Item>();
+        var byId = new LinkedHashMap<String, Item>();
         var missing = new ArrayList<Integer>();
         asked.forEach((broker, pending) -> {
             try {
@@ -109,7 +109,8 @@ final class Groups {
                 missing.add(broker);
             }
         });
-        var listing = new GroupListing(List.copyOf(byId.values()), missing, clock.nanoTime());
+        List<Item> sorted = byId.values().stream().sorted(Comparator.comparing(Item::id)).toList();
+        var listing = new GroupListing(sorted, missing, clock.nanoTime());
         visitor.groups(listing);
         return listing;
     }
