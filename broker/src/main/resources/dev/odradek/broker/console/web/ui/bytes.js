@@ -12,17 +12,16 @@ export const FORMATS = [
   ['hex', 'hex']
 ]
 
-const GLANCE_LETTERS = 110
-const NARROW_LETTERS = 40
+const GLANCE_LETTERS = 90
 const HEX_MAX = 65_536
 
-/** Its beginning, for a table. */
+/** One line of it, for a table. */
 export function Glance({ data }) {
   if (data == null) return h('em', null, 'null')
   const text = data.text ?? hex(bytesOf(data).subarray(0, GLANCE_LETTERS))
   if (text === '') return h('em', null, 'empty')
   const shown = beginning(text, GLANCE_LETTERS)
-  return h('code', { class: text.length > NARROW_LETTERS ? 'glance wide' : 'glance' }, h(Typed, { text: shown }), shown !== text && '…')
+  return h('code', { class: 'glance' }, h(Typed, { text: shown }), shown !== text && '…')
 }
 
 /** All that there is of it. */
