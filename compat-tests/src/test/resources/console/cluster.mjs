@@ -125,6 +125,7 @@ export async function movingReplicas(page, look) {
   await fill('Name', RATE)
   await fill('Value', '40000')
   await confirm('Add')
+  await shown('was set')
   await page.getByLabel('Search settings').fill(RATE)
   await row({ Name: RATE, Value: '40000' })
 
