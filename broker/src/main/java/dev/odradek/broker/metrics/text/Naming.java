@@ -58,14 +58,14 @@ public enum Naming {
     },
 
     /// The rules of Confluent's monitoring stacks: names as they are, all in lower case, and the
-    /// rates of topics besides the counts.
+    /// rates of topics and requests besides the counts.
     CONFLUENT(
             new Rule("(.+)", "Value|Count", "", SeriesType.UNTYPED),
             new Rule("(.+)", "(\\d+)thPercentile", "", SeriesType.UNTYPED),
             new Rule("(RequestHandlerAvgIdlePercent)", "OneMinuteRate", "_oneminuterate"),
-            new Rule(Naming.TOPIC_RATES, "OneMinuteRate", "_oneminuterate"),
-            new Rule(Naming.TOPIC_RATES, "FiveMinuteRate", "_fiveminuterate"),
-            new Rule(Naming.TOPIC_RATES, "FifteenMinuteRate", "_fifteenminuterate")) {
+            new Rule(Naming.WITH_RATES, "OneMinuteRate", "_oneminuterate"),
+            new Rule(Naming.WITH_RATES, "FiveMinuteRate", "_fiveminuterate"),
+            new Rule(Naming.WITH_RATES, "FifteenMinuteRate", "_fifteenminuterate")) {
         @Override
         @Nullable Series ofNamed(MetricName kind, String attribute) {
             Series found = super.ofNamed(kind, attribute);
@@ -122,8 +122,8 @@ public enum Naming {
         }
     }
 
-    private static final String TOPIC_RATES =
-            "((?:MessagesIn|Bytes(?:In|Out)|Total(?:Produce|Fetch)Requests)PerSec)";
+    private static final String WITH_RATES =
+            "((?:MessagesIn|Bytes(?:In|Out)|(?:TotalProduce|TotalFetch)?Requests)PerSec)";
     private static final Pattern UNSAFE = Pattern.compile("[^a-z0-9:]+");
     private static final Pattern UNSAFE_IN_LABEL = Pattern.compile("[^a-zA-Z0-9]+");
 

@@ -28,7 +28,13 @@ class NamingTest {
                     "kafka_log_log_retentionsizein_percent{topic_x_partition}",
                     "kafka_log_log_retentionsizein_percent{partition,topic}",
                     "kafka_server_fetcherstats_requests_total{brokerPort,clientId_x_brokerHost}",
-                    "kafka_server_fetcherstats_requests_total{broker,clientId}");
+                    "kafka_server_fetcherstats_requests_total{broker,clientId}",
+                    "kafka_network_requestmetrics_requestspersec_fifteenminuterate{request}",
+                    "kafka_network_requestmetrics_requestspersec_fifteenminuterate{request,version}",
+                    "kafka_network_requestmetrics_requestspersec_fiveminuterate{request}",
+                    "kafka_network_requestmetrics_requestspersec_fiveminuterate{request,version}",
+                    "kafka_network_requestmetrics_requestspersec_oneminuterate{request}",
+                    "kafka_network_requestmetrics_requestspersec_oneminuterate{request,version}");
 
     @ParameterizedTest
     @EnumSource
