@@ -268,7 +268,8 @@ public final class RaftCore {
 
     /// Whom this replica voted for in the epoch; null for nobody.
     public @Nullable ReplicaKey voted() {
-        return state.role().voted();
+        // A leader has voted for itself, though its stored state does not say so.
+        return state.role() instanceof Role.Leader ? local : state.role().voted();
     }
 
     /// Whether this replica leads and is changing the voters.
