@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import static dev.odradek.metadata.PartitionRegistration.NO_LEADER;
 
+import dev.odradek.base.measure.MeasuredPool;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
@@ -57,6 +58,7 @@ import dev.odradek.broker.metrics.LogGauges;
 import dev.odradek.broker.metrics.Metrics;
 import dev.odradek.broker.metrics.PartitionGauges;
 import dev.odradek.broker.metrics.RequestGauges;
+import dev.odradek.broker.metrics.ShareMetrics;
 import dev.odradek.broker.metrics.TrafficMetrics;
 import dev.odradek.broker.metrics.WaitingMetrics;
 import dev.odradek.broker.metrics.text.ClusterText;
@@ -129,7 +131,7 @@ final class BrokerServer {
     private final CoordinatorRuntime<?> transactions;
     private final ShareCoordinator shares;
     private final ShareStates shareStates;
-    private final WorkerPool groupWorkers;
+    private final MeasuredPool groupWorkers;
     private final WorkerPool requestWorkers;
     private final BatchAppender appender;
     private final FetchService fetches;
@@ -207,12 +209,12 @@ final class BrokerServer {
         this.shareStates = shareStates(topicCreation);
         this.groupMeters = new GroupMeters(environment.clock());
         Authorization authorization = shared.authorizer().authorization();
+        int groupThreads = config.get(GroupSettings.GROUP_COORDINATOR_BACKGROUND_THREADS);
         this.groupWorkers =
-                environment
-                        .tasks()
-                        .pool(
-                                "group-coordinator-background",
-                                config.get(GroupSettings.GROUP_COORDINATOR_BACKGROUND_THREADS));
+                new MeasuredPool(
+                        environment.tasks().pool("group-coordinator-background", groupThreads),
+                        groupThreads,
+                        environment.clock());
         List<Assignor> assignors =
                 GroupCoordinator.assignors(
                         config, name -> environment.plugins().assignor(config, name));
@@ -538,7 +540,8 @@ final class BrokerServer {
 
     void addTo(Metrics metrics) {
         LogGauges.add(metrics, logs);
-        CoordinatorMetrics.addGroups(metrics, groups, groupMeters, shared.environment().clock());
+        CoordinatorMetrics.addGroups(
+                metrics, groups, groupMeters, groupWorkers, shared.environment().clock());
         CoordinatorMetrics.addTransactions(metrics, transactions);
         CoordinatorMetrics.addShares(metrics, shares);
         metrics.gauge("kafka.server:type=KafkaServer,name=BrokerState", lifecycle::kafkaState);
@@ -550,6 +553,8 @@ final class BrokerServer {
         TrafficMetrics.add(metrics, replication.context().meters());
         WaitingMetrics.add(metrics, replication.context().meters(), fetches);
         WaitingMetrics.addShares(metrics, shareFetches.service());
+        ShareMetrics.add(metrics, shareFetches.service().meters());
+        ShareMetrics.addPruning(metrics, partitions, shares.runtime()::partitionCount);
         FetcherMetrics.add(metrics, replication.fetchers(), logs);
         PartitionGauges.add(
                 metrics,

@@ -59,13 +59,11 @@ class NodeMetricsIT {
                     "kafka.server:type=kafka-metrics-count");
 
     /// By MBeans, the attributes that ours have not. The threads that Kafka has for them are not
-    /// there: those of its clients within a node, and those that assign for the newer groups.
+    /// there: those of its clients within a node.
     private static final Map<String, String> LEFT_OUT =
             Map.of(
                     "type=(.*channel|heartbeat|alter-partition|forwarding)-metrics",
-                    "(io|select|io-wait)-.*|.*authentication.*|request-size-max",
-                    "type=group-coordinator-metrics$",
-                    "background-.*");
+                    "(io|select|io-wait)-.*|.*authentication.*|request-size-max");
 
     /// What may be different, and why.
     private static final Map<String, String> ALLOWED =
@@ -121,7 +119,13 @@ class NodeMetricsIT {
             String address = process.startLocalManagementAgent();
             process.detach();
             try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
-                return beans(connector.getMBeanServerConnection());
+                MBeanServerConnection server = connector.getMBeanServerConnection();
+                var quorum = new ObjectName("kafka.server:type=raft-metrics");
+                assertThat(((Number) server.getAttribute(quorum, "current-vote")).intValue())
+                        .isEqualTo(
+                                ((Number) server.getAttribute(quorum, "current-leader"))
+                                        .intValue());
+                return beans(server);
             }
         }
     }

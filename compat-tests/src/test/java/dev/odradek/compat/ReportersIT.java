@@ -43,10 +43,6 @@ class ReportersIT {
                             + "|type=BrokerMetadataListener|type=SnapshotEmitter"
                             + "|type=AddPartitionsToTxnManager",
                     "how busy single threads are is left to the system's own metrics",
-                    "^share-coordinator-metrics|type=Share",
-                    "there are no share groups",
-                    "^group-coordinator-metrics\\{\\}|unknown-subscription-request-rate",
-                    "Kafka tells there of a queue of events, which is not here",
                     "type=RequestMetrics,name=(RequestsPerSec|ErrorsPerSec)",
                     "which requests were made depends on the moment",
                     "clientSoftwareName=",

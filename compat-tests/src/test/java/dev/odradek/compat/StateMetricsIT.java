@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.tools.attach.VirtualMachine;
 import dev.odradek.compat.harness.Node;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +21,17 @@ import javax.management.ObjectName;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.SoftAssertions;
@@ -51,6 +57,11 @@ class StateMetricsIT {
                     "kafka.server:type=Delayed*,*",
                     "kafka.server:type=FetchSessionCache,*");
 
+    private static final List<String> SHARE_PATTERNS =
+            List.of(
+                    "kafka.server:type=*Share*,*",
+                    "kafka.server:type=BrokerTopicMetrics,name=*Share*,*");
+
     /// Which ours has not, and why.
     private static final Map<String, String> LEFT_OUT =
             Map.of(
@@ -60,16 +71,26 @@ class StateMetricsIT {
     /// Whose values may differ, and why.
     private static final Map<String, String> MAY_DIFFER =
             Map.of(
-                    "topic=__cluster_metadata", "each controller writes and rolls at its own times",
-                    "name=TotalFetchRequestsPerSec", "a matter of time",
+                    "topic=__cluster_metadata",
+                    "each controller writes and rolls at its own times",
+                    "name=TotalFetchRequestsPerSec",
+                    "a matter of time",
                     "name=TotalProduceRequestsPerSec",
-                            "producers try again while a new topic has no leader",
-                    "name=LogFlushRateAndTimeMs", "a matter of when what is flushed",
-                    "name=time-since-last-run-ms", "a matter of time",
-                    "name=RetentionSizeInPercent", "Kafka computes it every five minutes",
-                    "name=max-clean-time-secs", "Kafka's is any number before the first cleaning",
-                    "type=DelayedFetchMetrics", "a matter of time",
-                    "delayedOperation=Fetch", "Kafka's forgets who waited now and then");
+                    "producers try again while a new topic has no leader",
+                    "name=LogFlushRateAndTimeMs",
+                    "a matter of when what is flushed",
+                    "name=time-since-last-run-ms",
+                    "a matter of time",
+                    "name=RetentionSizeInPercent",
+                    "Kafka computes it every five minutes",
+                    "name=max-clean-time-secs",
+                    "Kafka's is any number before the first cleaning",
+                    "type=Delayed(Share)?FetchMetrics",
+                    "a matter of time",
+                    "name=(TotalShare|FetchLock|.*TopicPartitions)",
+                    "how often a member asks is a matter of time",
+                    "delayedOperation=Fetch",
+                    "Kafka's forgets who waited now and then");
 
     /// What an MBean says.
     ///
@@ -85,15 +106,20 @@ class StateMetricsIT {
             kafka.format(Node.Kind.ODRADEK).launch(Node.Kind.KAFKA);
             work(ours.awaitStarted());
             work(kafka.awaitStarted());
-            Map<String, Bean> own = beans(ours);
-            Map<String, Bean> expected = beans(kafka);
+            Map<String, Bean> own = beans(ours, PATTERNS);
+            Map<String, Bean> expected = beans(kafka, PATTERNS);
+            own.putAll(beansOfShareGroup(ours));
+            expected.putAll(beansOfShareGroup(kafka));
 
             expected.keySet().removeAll(LEFT_OUT.keySet());
             assertThat(own.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
             SoftAssertions.assertSoftly(softly -> {
                 softly.assertThat(differences(own, expected, Bean::types)).isEmpty();
                 expected.keySet()
-                        .removeIf(name -> MAY_DIFFER.keySet().stream().anyMatch(name::contains));
+                        .removeIf(name ->
+                                MAY_DIFFER.keySet().stream()
+                                        .anyMatch(each ->
+                                                Pattern.compile(each).matcher(name).find()));
                 softly.assertThat(differences(own, expected, Bean::value)).isEmpty();
             });
             ours.stop();
@@ -169,15 +195,59 @@ class StateMetricsIT {
         }
     }
 
+    /// While a member is there that has released a record, and then rejected it and accepted
+    /// another.
+    private static Map<String, Bean> beansOfShareGroup(Node node) throws Exception {
+        String group = "queue, \"quoted\"";
+        Map<String, Object> client =
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "group.id",
+                        group,
+                        "share.acknowledgement.mode",
+                        "explicit");
+        var text = new StringDeserializer();
+        try (Admin admin = Admin.create(client);
+                var producer =
+                        new KafkaProducer<>(
+                                client, new StringSerializer(), new StringSerializer());
+                var member = new KafkaShareConsumer<>(client, text, text)) {
+            var earliest =
+                    new AlterConfigOp(
+                            new ConfigEntry("share.auto.offset.reset", "earliest"),
+                            AlterConfigOp.OpType.SET);
+            var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(earliest))).all().get();
+            producer.send(new ProducerRecord<>(COMPACTED, "a", "value")).get();
+            producer.send(new ProducerRecord<>(COMPACTED, "b", "value")).get();
+            member.subscribe(List.of(COMPACTED));
+            var answers =
+                    new ArrayDeque<>(
+                            List.of(
+                                    AcknowledgeType.RELEASE,
+                                    AcknowledgeType.ACCEPT,
+                                    AcknowledgeType.REJECT));
+            long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+            while (!answers.isEmpty()) {
+                assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
+                member.poll(Duration.ofMillis(100))
+                        .forEach(each -> member.acknowledge(each, answers.remove()));
+                member.commitSync();
+            }
+            return beans(node, SHARE_PATTERNS);
+        }
+    }
+
     @SuppressWarnings("BanJNDI") // the server is the one this test started
-    private static Map<String, Bean> beans(Node node) throws Exception {
+    private static Map<String, Bean> beans(Node node, List<String> patterns) throws Exception {
         VirtualMachine process = VirtualMachine.attach(Long.toString(node.process().pid()));
         String address = process.startLocalManagementAgent();
         process.detach();
         var found = new TreeMap<String, Bean>();
         try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
             MBeanServerConnection server = connector.getMBeanServerConnection();
-            for (String pattern : PATTERNS) {
+            for (String pattern : patterns) {
                 for (ObjectName name : server.queryNames(new ObjectName(pattern), null)) {
                     found.put(withoutFolder(name, node), bean(server, name));
                 }

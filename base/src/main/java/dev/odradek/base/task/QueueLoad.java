@@ -11,10 +11,11 @@ public final class QueueLoad {
     private static final long WINDOW_NANOS = 30_000_000_000L;
 
     private final Clock clock;
+    private final int owners;
     private IntSupplier waiting = () -> 0;
 
     // Guarded by the monitor.
-    private boolean isIdle = true;
+    private int busyOwners;
     private long changedNanos;
     private long idleNanos;
     private Look last;
@@ -24,7 +25,13 @@ public final class QueueLoad {
     private record Look(long nanos, long idleNanos) {}
 
     public QueueLoad(Clock clock) {
+        this(clock, 1);
+    }
+
+    /// For the queue of a pool, whose threads tell by [#run]; their average counts.
+    public QueueLoad(Clock clock, int owners) {
         this.clock = clock;
+        this.owners = owners;
         changedNanos = clock.nanoTime();
         last = new Look(changedNanos, 0);
         before = last;
@@ -37,23 +44,37 @@ public final class QueueLoad {
 
     /// The owner begins to wait for a task.
     void ownerWaits() {
-        ownerIs(true);
+        setBusy(0);
     }
 
     /// The owner has begun, or goes on.
     void ownerWorks() {
-        ownerIs(false);
+        setBusy(1);
     }
 
-    private synchronized void ownerIs(boolean idleNow) {
+    /// Runs a task as one of the owners.
+    public void run(Runnable task) {
+        addBusy(1);
+        try {
+            task.run();
+        } finally {
+            addBusy(-1);
+        }
+    }
+
+    private synchronized void addBusy(int more) {
+        setBusy(busyOwners + more);
+    }
+
+    private synchronized void setBusy(int busyNow) {
         long nowNanos = clock.nanoTime();
         idleNanos = idleNanos(nowNanos);
         changedNanos = nowNanos;
-        isIdle = idleNow;
+        busyOwners = busyNow;
     }
 
     private long idleNanos(long nowNanos) {
-        return idleNanos + (isIdle ? nowNanos - changedNanos : 0);
+        return idleNanos + (nowNanos - changedNanos) / owners * (owners - busyOwners);
     }
 
     /// Tasks that wait for the owner; timers do not count before their time.

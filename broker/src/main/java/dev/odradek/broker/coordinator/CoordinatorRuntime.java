@@ -95,6 +95,11 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return plan.type();
     }
 
+    /// Of the internal topic.
+    public int partitionCount() {
+        return partitionCount.get();
+    }
+
     /// The partition of the internal topic that coordinates `key`: a group id, a transactional id
     /// or a share partition. Source: Kafka 4.3.1 GroupCoordinatorService.partitionFor.
     public int partitionFor(String key) {

@@ -1,6 +1,7 @@
 package dev.odradek.broker.metrics;
 
 import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.MeasuredPool;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.task.QueueLoad;
@@ -36,6 +37,7 @@ public final class CoordinatorMetrics {
             Metrics metrics,
             CoordinatorRuntime<GroupCoordinatorShard> groups,
             GroupMeters meters,
+            MeasuredPool background,
             Clock clock) {
         var census =
                 new Asked<>(
@@ -66,6 +68,9 @@ public final class CoordinatorMetrics {
         var values = new LinkedHashMap<>(loads(groups.meters()));
         values.putAll(work(groups.meters()));
         values.putAll(events(meters));
+        putSpread(values, "background-queue-time-ms", background.times().waits());
+        putSpread(values, "background-processing-time-ms", background.times().work());
+        values.put("background-thread-idle-ratio-avg", background::idleShare);
         metrics.add(GROUPS, new Metric.Group(values));
         addShards(metrics, GROUPS, groups);
     }

@@ -52,6 +52,11 @@ public final class WaitingMetrics {
         addWaiting(metrics, "ShareFetch", fetches.waiting());
         metrics.gauge(SHARE_SESSIONS + "ShareSessionsCount", fetches::sessions);
         metrics.gauge(SHARE_SESSIONS + "SharePartitionsCount", fetches::sessionPartitions);
+        metrics.add(
+                SHARE_SESSIONS + "ShareSessionEvictionsPerSec", fetches.meters().evictedSessions());
+        metrics.add(
+                "kafka.server:type=DelayedShareFetchMetrics,name=ExpiresPerSec",
+                fetches.meters().expiredFetches());
     }
 
     private static void addWaiting(Metrics metrics, String operation, WaitingRequests waiting) {

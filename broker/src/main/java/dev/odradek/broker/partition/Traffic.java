@@ -12,6 +12,10 @@ public enum Traffic {
     BYTES_OUT("BytesOutPerSec", "bytes", Scope.REPLICA),
     FETCH_REQUESTS("TotalFetchRequestsPerSec", Scope.REPLICA),
     FAILED_FETCH_REQUESTS("FailedFetchRequestsPerSec", Scope.REPLICA),
+    SHARE_FETCHES("TotalShareFetchRequestsPerSec", Scope.REPLICA),
+    FAILED_SHARE_FETCHES("FailedShareFetchRequestsPerSec", Scope.REPLICA),
+    SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", Scope.REPLICA),
+    FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", Scope.REPLICA),
 
     REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "bytes", Scope.BROKER),
     REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "bytes", Scope.BROKER),
@@ -21,14 +25,9 @@ public enum Traffic {
     WRONG_CRC("InvalidMessageCrcRecordsPerSec", Scope.BROKER),
     WRONG_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", Scope.BROKER),
 
-    // Always 0: records are neither converted for old consumers, nor mixed in one batch; and nobody
-    // reads as a share group.
+    // Always 0: records are neither converted for old consumers, nor mixed in one batch.
     FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.BROKER),
-    WRONG_MAGIC("InvalidMagicNumberRecordsPerSec", Scope.BROKER),
-    SHARE_FETCHES("TotalShareFetchRequestsPerSec", Scope.BROKER),
-    FAILED_SHARE_FETCHES("FailedShareFetchRequestsPerSec", Scope.BROKER),
-    SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", Scope.BROKER),
-    FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", Scope.BROKER);
+    WRONG_MAGIC("InvalidMagicNumberRecordsPerSec", Scope.BROKER);
 
     /// Of what it is counted, beside of all topics together.
     public enum Scope {

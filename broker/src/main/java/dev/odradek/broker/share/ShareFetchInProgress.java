@@ -34,6 +34,8 @@ final class ShareFetchInProgress implements ShareReader {
     private final List<SharedRead> reads;
     private final ColdReads coldReads;
     private final WaitingRequests waiting;
+    private final ShareFetchMeters meters;
+    private final long beganNanos;
     private final TaskQueue loop;
     private final Consumer<List<SharedRead>> answer;
 
@@ -46,6 +48,8 @@ final class ShareFetchInProgress implements ShareReader {
     // others,
     // or their client would ask again at once, for ever.
     private int failedAtFirst;
+    // Whether the wait for an open partition is over, and counted.
+    private boolean isAdmitted;
     private boolean timeIsUp;
     private boolean readingElsewhere;
     // Read by workers too, to be spared in vain work.
@@ -54,7 +58,13 @@ final class ShareFetchInProgress implements ShareReader {
     /// @param bytesMax of all records, apart from a first batch that is larger
     /// @param bytesMin fewer are worth a wait
     /// @param waitMsMax 0 for none
-    record Limits(String member, Wanted wanted, int bytesMax, int bytesMin, long waitMsMax) {}
+    record Limits(
+            String groupId,
+            String member,
+            Wanted wanted,
+            int bytesMax,
+            int bytesMin,
+            long waitMsMax) {}
 
     /// @param answer takes the reads with what came of them, on `loop`; none after [#giveUp]
     ShareFetchInProgress(
@@ -62,12 +72,15 @@ final class ShareFetchInProgress implements ShareReader {
             List<SharedRead> reads,
             ColdReads coldReads,
             WaitingRequests waiting,
+            ShareFetchMeters meters,
             TaskQueue loop,
             Consumer<List<SharedRead>> answer) {
         this.limits = limits;
         this.reads = reads;
         this.coldReads = coldReads;
         this.waiting = waiting;
+        this.meters = meters;
+        this.beganNanos = meters.nanoTime();
         this.loop = loop;
         this.answer = answer;
     }
@@ -113,6 +126,7 @@ final class ShareFetchInProgress implements ShareReader {
 
     private void onTimeout() {
         timeIsUp = true;
+        meters.expiredFetches().mark(1);
         wake();
     }
 
@@ -214,6 +228,7 @@ final class ShareFetchInProgress implements ShareReader {
             return;
         }
         answered = true;
+        measure();
         boolean hasWaited = timer != null;
         endWait();
         answer.accept(reads);
@@ -222,7 +237,30 @@ final class ShareFetchInProgress implements ShareReader {
         }
     }
 
+    /// Tells the group's meters what the last pass over the partitions has met with.
+    private void measure() {
+        ShareFetchMeters.OfGroup group = meters.groups().get(limits.groupId());
+        if (group == null) {
+            // The session has ended.
+            return;
+        }
+        int open = 0;
+        for (SharedRead each : reads) {
+            open += each.isOpen() ? 1 : 0;
+        }
+        if (!isAdmitted && (open > 0 || answered)) {
+            isAdmitted = true;
+            group.waits().recordMicrosSince(beganNanos);
+        }
+        if (answered) {
+            group.openPercent().record(100L * open / reads.size());
+        }
+    }
+
     private void await() {
+        if (!isAdmitted) {
+            measure();
+        }
         if (timer == null) {
             failedAtFirst = countFailed();
             timer = loop.schedule(limits.waitMsMax(), this::onTimeout);

@@ -39,6 +39,7 @@ public final class ShareFetchService {
     private final ShareContext context;
     private final ColdReads coldReads;
     private final FetchService.Limits limits;
+    private final ShareFetchMeters meters;
     private final ShareSessions sessions;
     private final SharePartitions partitions;
     private final WaitingRequests waiting = new WaitingRequests();
@@ -54,13 +55,18 @@ public final class ShareFetchService {
         this.context = context;
         this.coldReads = coldReads;
         this.limits = limits;
-        this.sessions = new ShareSessions(sessionsMax);
-        this.partitions = new SharePartitions(context);
+        this.meters = new ShareFetchMeters(context.clock());
+        this.sessions = new ShareSessions(sessionsMax, meters);
+        this.partitions = new SharePartitions(context, meters);
     }
 
     /// Fetches that wait for records.
     public WaitingRequests waiting() {
         return waiting;
+    }
+
+    public ShareFetchMeters meters() {
+        return meters;
     }
 
     public int sessions() {
@@ -131,7 +137,10 @@ public final class ShareFetchService {
                             client.apiVersion(),
                             request.isRenewAck(),
                             target(groupId, memberId, access),
-                            fetch::acknowledged);
+                            results -> {
+                                new ShareTraffic(lookup, access).acknowledged(results);
+                                fetch.acknowledged(results);
+                            });
                     fetch.start(request, read, access);
                 });
     }
@@ -201,6 +210,7 @@ public final class ShareFetchService {
             }
             var wanted =
                     new ShareFetchInProgress.Limits(
+                            groupId,
                             memberId,
                             new Wanted(
                                     request.maxRecords(),
@@ -213,7 +223,16 @@ public final class ShareFetchService {
                     read.stream().map(each -> toRead(groupId, each, access)).toList();
             var fetch =
                     new ShareFetchInProgress(
-                            wanted, reads, coldReads, waiting, client.loop(), this::onRead);
+                            wanted,
+                            reads,
+                            coldReads,
+                            waiting,
+                            meters,
+                            client.loop(),
+                            done -> {
+                                new ShareTraffic(lookup, access).fetched(done);
+                                onRead(done);
+                            });
             fetch.start();
             if (found == null) {
                 Runnable end = fetch::giveUp;
@@ -242,7 +261,7 @@ public final class ShareFetchService {
             for (SharedRead each : reads) {
                 PartitionData data = each.answer();
                 if (data != null) {
-                    partitions.put(new Shared(each.topicId(), data.partitionIndex()), data);
+                    partitions.put(each.shared(), data);
                 }
             }
             found = partitions;
@@ -278,7 +297,7 @@ public final class ShareFetchService {
                 case PartitionLookup.NotHere(ErrorCode reason) -> error = reason;
             }
         }
-        return new SharedRead(wanted.topicId(), wanted.partition(), source, error);
+        return new SharedRead(wanted, source, error);
     }
 
     private ShareFetchConfig config(String groupId) {
@@ -322,6 +341,7 @@ public final class ShareFetchService {
                                 request.isRenewAck(),
                                 target(groupId, memberId, access),
                                 results -> {
+                                    new ShareTraffic(lookup, access).acknowledged(results);
                                     if (epoch == ShareSessions.LAST) {
                                         close(groupId, memberId);
                                     }
@@ -345,7 +365,15 @@ public final class ShareFetchService {
             } else if (batches.isEmpty()) {
                 answer.give(ErrorCode.NONE, null);
             } else {
-                partition.acknowledge(memberId, batches, answer);
+                partition.acknowledge(
+                        memberId,
+                        batches,
+                        (error, reason) -> {
+                            if (error == ErrorCode.NONE) {
+                                meters.onAcknowledged(batches);
+                            }
+                            answer.give(error, reason);
+                        });
             }
         };
     }

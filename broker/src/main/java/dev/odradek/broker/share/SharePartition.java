@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,10 @@ final class SharePartition implements PartitionListener {
     private final int leaderEpoch;
     private final ShareContext context;
     private final Consumer<SharePartition> onEnd;
+    private final ShareFetchMeters allMeters;
+    private final long madeNanos;
+    // Made with the first turn: of many partitions most are idle.
+    private @Nullable SharePartitionMeters meters;
 
     private @Nullable InFlightRecords records;
     private int stateEpoch;
@@ -76,13 +81,22 @@ final class SharePartition implements PartitionListener {
         void onTurn(SharePartition from);
     }
 
+    /// What comes of asking for a turn.
+    sealed interface Admission {}
+
+    enum NoTurn implements Admission {
+        NOTHING_TO_READ,
+        /// The state is not there, another reads, or no more records may be in flight.
+        CLOSED
+    }
+
     /// A turn to read.
     ///
     /// @param offset where to read
     /// @param bound up to where
     /// @param inFlightUntil the last record that was handed out before
     /// @param seen what there was
-    record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) {}
+    record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) implements Admission {}
 
     /// What a reader knows of: it has nothing to gain before something has changed.
     record Seen(long end, long changes) {
@@ -104,12 +118,15 @@ final class SharePartition implements PartitionListener {
             Partition partition,
             int leaderEpoch,
             ShareContext context,
+            ShareFetchMeters allMeters,
             Consumer<SharePartition> onEnd) {
         this.groupId = groupId;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.context = context;
         this.onEnd = onEnd;
+        this.allMeters = allMeters;
+        this.madeNanos = context.clock().nanoTime();
     }
 
     String groupId() {
@@ -133,6 +150,24 @@ final class SharePartition implements PartitionListener {
 
     private ShareFetchConfig config() {
         return context.configs().apply(groupId);
+    }
+
+    /// Of the records in flight; 0 while the state is loaded.
+    synchronized int count(ToIntFunction<InFlightRecords> counted) {
+        return records == null ? 0 : counted.applyAsInt(records);
+    }
+
+    /// With the monitor, before the end.
+    private SharePartitionMeters meters() {
+        if (meters == null) {
+            meters = new SharePartitionMeters(this, context.clock(), madeNanos);
+            allMeters.partitions().put(metersKey(), meters);
+        }
+        return meters;
+    }
+
+    private ShareFetchMeters.PartitionKey metersKey() {
+        return new ShareFetchMeters.PartitionKey(groupId, partition.topicPartition());
     }
 
     // --- the beginning
@@ -192,6 +227,7 @@ final class SharePartition implements PartitionListener {
             }
             try {
                 records = InFlightRecords.load(startOffset, read.stateBatches());
+                allMeters.loads().recordMicrosSince(madeNanos);
             } catch (IllegalArgumentException e) {
                 String what =
                         "The state of %s for group %s makes no sense"
@@ -218,13 +254,16 @@ final class SharePartition implements PartitionListener {
     // -------------------------------------------------------------------------------------
 
     /// Asks for a turn.
-    ///
-    /// @return null when there is nothing to read, or another reads
-    synchronized @Nullable Turn turn(ShareReader reader) {
+    synchronized Admission turn(ShareReader reader) {
         InFlightRecords inFlight = records;
-        if (inFlight == null || (reading != null && !reading.equals(reader)) || !hasMore()) {
-            return null;
+        if (inFlight == null || (reading != null && !reading.equals(reader))) {
+            return NoTurn.CLOSED;
         }
+        if (!hasMore()) {
+            boolean isFull = inFlight.size() > 0 && inFlight.size() >= config().recordLocksMax();
+            return isFull ? NoTurn.CLOSED : NoTurn.NOTHING_TO_READ;
+        }
+        meters().onTurn();
         reading = reader;
         waiting.remove(reader);
         return new Turn(
@@ -249,6 +288,7 @@ final class SharePartition implements PartitionListener {
             changes += inFlight.nextFetchOffset() == turn.offset() ? 0 : 1;
         } else {
             expireAt(nowMs + config.recordLockMs());
+            meters().onAcquired(acquired);
         }
         return acquired;
     }
@@ -297,6 +337,9 @@ final class SharePartition implements PartitionListener {
     private void end(ShareReader reader) {
         if (reader.equals(reading)) {
             reading = null;
+            if (meters != null) {
+                meters.onTurnEnded();
+            }
         }
     }
 
@@ -517,6 +560,7 @@ final class SharePartition implements PartitionListener {
             }
             StateChange expired = records.expire(config(), context.clock().monotonicMs());
             if (!expired.isEmpty()) {
+                meters().onExpired(expired);
                 changes++;
                 unwritten.add(new Unwritten(expired, true, (_, _) -> {}));
             }
@@ -583,6 +627,9 @@ final class SharePartition implements PartitionListener {
                 return;
             }
             ended = error;
+            if (meters != null) {
+                allMeters.partitions().remove(metersKey(), meters);
+            }
             readers = List.copyOf(waiting.keySet());
             waiting.clear();
             isAwaited = false;

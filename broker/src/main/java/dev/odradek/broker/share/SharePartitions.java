@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any.
 final class SharePartitions {
     private final ShareContext context;
+    private final ShareFetchMeters meters;
     private final Map<Key, SharePartition> known = new ConcurrentHashMap<>();
 
     private record Key(String groupId, Uuid topicId, int partition) {
@@ -22,8 +23,9 @@ final class SharePartitions {
         }
     }
 
-    SharePartitions(ShareContext context) {
+    SharePartitions(ShareContext context, ShareFetchMeters meters) {
         this.context = context;
+        this.meters = meters;
     }
 
     int size() {
@@ -50,7 +52,8 @@ final class SharePartitions {
                 return null;
             }
             var made =
-                    new SharePartition(groupId, partition, leading.epoch(), context, this::forget);
+                    new SharePartition(
+                            groupId, partition, leading.epoch(), context, meters, this::forget);
             boolean isFirst =
                     found == null
                             ? known.putIfAbsent(key, made) == null

@@ -24,6 +24,7 @@ final class ShareSessions {
     static final int PARTITIONS_MAX = 100_000;
 
     private final int sessionsMax;
+    private final ShareFetchMeters meters;
     private final Map<Key, ShareSession> sessions = new HashMap<>();
     private final Map<String, Integer> members = new HashMap<>();
     // Those that had a session, until they end.
@@ -40,8 +41,9 @@ final class ShareSessions {
     record Refused(ErrorCode error) implements Outcome {}
 
     /// @param sessionsMax `group.share.max.share.sessions`
-    ShareSessions(int sessionsMax) {
+    ShareSessions(int sessionsMax, ShareFetchMeters meters) {
         this.sessionsMax = sessionsMax;
+        this.meters = meters;
     }
 
     synchronized int size() {
@@ -65,7 +67,9 @@ final class ShareSessions {
         }
         var session = new ShareSession(groupId, memberId, connection, partitions);
         sessions.put(key, session);
-        members.merge(groupId, 1, Integer::sum);
+        if (members.merge(groupId, 1, Integer::sum) == 1) {
+            meters.onFirstSession(groupId);
+        }
         return session;
     }
 
@@ -114,6 +118,7 @@ final class ShareSessions {
                         .filter(session -> session.connection().equals(connection))
                         .toList();
         ended.forEach(session -> remove(new Key(session.groupId(), session.memberId())));
+        meters.evictedSessions().mark(ended.size());
         return ended;
     }
 
@@ -121,6 +126,9 @@ final class ShareSessions {
         ShareSession removed = sessions.remove(key);
         if (removed != null) {
             members.computeIfPresent(key.groupId(), (_, count) -> count == 1 ? null : count - 1);
+            if (!hasMembers(key.groupId())) {
+                meters.onLastSessionEnded(key.groupId());
+            }
         }
         return removed;
     }

@@ -7,6 +7,7 @@ import dev.odradek.broker.share.InFlightRecords.Wanted;
 import dev.odradek.broker.share.SharePartition.Seen;
 import dev.odradek.broker.share.SharePartition.ShareReader;
 import dev.odradek.broker.share.SharePartition.Turn;
+import dev.odradek.broker.share.ShareSession.Shared;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogRead;
 import dev.odradek.log.LogSlice;
@@ -14,7 +15,6 @@ import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
-import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import dev.odradek.wire.record.BatchLayout;
@@ -30,25 +30,29 @@ import org.slf4j.LoggerFactory;
 final class SharedRead {
     private static final Logger log = LoggerFactory.getLogger(SharedRead.class);
 
-    private final Uuid topicId;
-    private final int index;
+    private final Shared named;
     private final @Nullable SharePartition source;
     private ErrorCode error;
     private @Nullable Turn turn;
+    private boolean isClosed;
     private @Nullable LogSlice slice;
     private FetchedBatches batches = new FetchedBatches();
     private List<AcquiredRecords> acquired = List.of();
 
     /// @param source null when there is none, for the reason that `error` gives
-    SharedRead(Uuid topicId, int index, @Nullable SharePartition source, ErrorCode error) {
-        this.topicId = topicId;
-        this.index = index;
+    SharedRead(Shared named, @Nullable SharePartition source, ErrorCode error) {
+        this.named = named;
         this.source = source;
         this.error = error;
     }
 
-    Uuid topicId() {
-        return topicId;
+    Shared shared() {
+        return named;
+    }
+
+    /// False when the fetch was kept from reading, the last time that it tried.
+    boolean isOpen() {
+        return !isClosed && error == ErrorCode.NONE;
     }
 
     /// Why nothing can be read; NONE when it can.
@@ -99,7 +103,9 @@ final class SharedRead {
         error = StateMessages.forFetches(shared.ended());
         boolean again = true;
         for (int attempt = 0; attempt < 2 && again && error == ErrorCode.NONE; attempt++) {
-            turn = shared.turn(reader);
+            SharePartition.Admission admission = shared.turn(reader);
+            isClosed = SharePartition.NoTurn.CLOSED.equals(admission);
+            turn = admission instanceof Turn given ? given : null;
             if (turn == null) {
                 return;
             }
@@ -245,7 +251,7 @@ final class SharedRead {
         if (error == ErrorCode.NONE && (acquired.isEmpty() || found == null)) {
             return null;
         }
-        var data = new PartitionData().partitionIndex(index).errorCode(error.code());
+        var data = new PartitionData().partitionIndex(named.partition()).errorCode(error.code());
         if (found == null || acquired.isEmpty()) {
             return data.records(BufferedRecords.EMPTY);
         }
@@ -254,6 +260,7 @@ final class SharedRead {
         int until = batches.endOfBytes(acquired.getLast().lastOffset());
         if (source != null) {
             source.partition().meters().markNow(Traffic.BYTES_OUT, until - from);
+            source.partition().meters().markNow(Traffic.FETCH_REQUESTS, 1);
         }
         return data.records(new AcquiredSlice(found, from, until - from)).acquiredRecords(acquired);
     }

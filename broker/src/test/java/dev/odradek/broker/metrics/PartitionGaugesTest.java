@@ -86,6 +86,24 @@ final class PartitionGaugesTest {
     }
 
     @Test
+    void theShareCoordinatorTellsHowFarItHasPrunedWhatItLeads() {
+        ShareMetrics.addPruning(metrics, partitions, () -> 2);
+        String bean =
+                "kafka.server:type=share-coordinator-metrics,topic=__share_group_state,partition=1";
+        Partition state = logs.partition("__share_group_state", 1, LogConfig.defaults());
+        state.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        partitions.add(state);
+        var _ = state.append(batch("a", "b", "c"), AppendOrigin.CLIENT, true);
+        assertThat(reader.names(bean)).isEmpty();
+
+        var _ = state.deleteRecordsBefore(2, _ -> {});
+        assertThat(reader.read(bean, "last-pruned-offset")).isEqualTo(2.0);
+
+        state.apply(registration(2, 2, List.of(BROKER, 2), List.of(2)));
+        assertThat(reader.names(bean)).isEmpty();
+    }
+
+    @Test
     void theBrokerCountsItsPartitions() {
         partition(0, registration(BROKER, 1, List.of(BROKER, 2, 3), List.of(BROKER)));
         partition(1, registration(BROKER, 1, List.of(BROKER, 2, 3), List.of(BROKER, 2)));

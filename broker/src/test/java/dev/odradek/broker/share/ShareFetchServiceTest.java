@@ -14,6 +14,11 @@ import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.fetch.FetchKey;
 import dev.odradek.broker.fetch.FetchRights;
 import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.ShareMetrics;
+import dev.odradek.broker.metrics.TrafficMetrics;
+import dev.odradek.broker.metrics.WaitingMetrics;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
@@ -45,6 +50,8 @@ class ShareFetchServiceTest {
     private static final int LOCK_MS = 30_000;
     private static final int ACCEPT = Acknowledgement.ACCEPT;
     private static final int RELEASE = Acknowledgement.RELEASE;
+    private static final String OF_GROUPS = "kafka.server:type=ShareGroupMetrics,name=";
+    private static final String OF_PARTITIONS = "kafka.server:type=SharePartitionMetrics,*";
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
@@ -112,6 +119,118 @@ class ShareFetchServiceTest {
 
     private static ErrorCode error(ShareAcknowledgeResponse response) {
         return ErrorCode.of(response.responses().getFirst().partitions().getFirst().errorCode());
+    }
+
+    private MetricReader metrics() {
+        var metrics = new Metrics();
+        ShareMetrics.add(metrics, service.meters());
+        WaitingMetrics.addShares(metrics, service);
+        TrafficMetrics.add(metrics, partition.meters().broker());
+        return new MetricReader(metrics);
+    }
+
+    private static String ofPartition(String name) {
+        return "kafka.server:type=SharePartitionMetrics,group=g,topic=orders,partition=0,name="
+                + name;
+    }
+
+    private static String ofTopic(String name) {
+        return "kafka.server:type=BrokerTopicMetrics,topic=orders,name=" + name + "RequestsPerSec";
+    }
+
+    @Test
+    void acknowledgementsThatSucceedAreCountedByRecord() {
+        append(batch("a", "b", "c", "d", "e", "f", "g", "h"));
+        ShareMember member = member("m1");
+        now(member.fetch(wanting(10, 500)));
+
+        member.acknowledge(0, 3, Acknowledgement.RENEW);
+        member.acknowledge(0, 9, ACCEPT);
+        member.acknowledge(0, 2, ACCEPT);
+        now(
+                member.fetch(
+                        wanting(10, 0),
+                        ShareMember.batch(
+                                3,
+                                6,
+                                RELEASE,
+                                Acknowledgement.GAP,
+                                Acknowledgement.REJECT,
+                                RELEASE)));
+
+        MetricReader metrics = metrics();
+        String records = OF_GROUPS + "RecordAcknowledgementsPerSec,ackType=";
+        assertThat(metrics.count(records + "Renew")).isEqualTo(4L);
+        assertThat(metrics.count(records + "Accept")).isEqualTo(3L);
+        assertThat(metrics.count(records + "Release")).isEqualTo(2L);
+        assertThat(metrics.count(records + "Reject")).isEqualTo(1L);
+        assertThat(metrics.count(ofTopic("TotalShareAcknowledgement"))).isEqualTo(4L);
+        assertThat(metrics.count(ofTopic("FailedShareAcknowledgement"))).isEqualTo(1L);
+        assertThat(metrics.count(ofTopic("TotalShareFetch"))).isEqualTo(2L);
+        assertThat(metrics.count(ofTopic("FailedShareFetch"))).isNull();
+    }
+
+    @Test
+    void aFetchThatFailsIsCounted() {
+        trouble = ErrorCode.FENCED_LEADER_EPOCH;
+
+        now(member("m1").fetch(wanting(10, 0)));
+
+        assertThat(metrics().count(ofTopic("FailedShareFetch"))).isEqualTo(1L);
+    }
+
+    @Test
+    void aPartitionHasMetricsFromItsFirstRecordsUntilTheGroupHasGone() {
+        MetricReader metrics = metrics();
+        ShareMember member = member("m1");
+        member.fetch(wanting(10, 500));
+        tasks.runDue();
+        assertThat(metrics.names(OF_PARTITIONS)).isEmpty();
+
+        append(batch("a", "b", "c"));
+        assertThat(metrics.names(OF_PARTITIONS)).hasSize(6);
+        assertThat(metrics.value(ofPartition("InFlightMessageCount"))).isEqualTo(3);
+        assertThat(metrics.value(ofPartition("InFlightBatchCount"))).isEqualTo(1);
+        assertThat(metrics.read(ofPartition("InFlightBatchMessageCount"), "Max")).isEqualTo(3.0);
+        assertThat(metrics.count(ofPartition("FetchLockTimeMs"))).isEqualTo(1L);
+
+        member.acknowledge(0, 0, ACCEPT);
+        tasks.runForMs(LOCK_MS);
+        assertThat(metrics.count(ofPartition("AcquisitionLockTimeoutPerSec"))).isEqualTo(2L);
+
+        member.disconnect();
+        tasks.runDue();
+        assertThat(metrics.names("kafka.server:group=g,*")).isEmpty();
+        assertThat(
+                        metrics.count(
+                                "kafka.server:type=ShareSessionCache,name=ShareSessionEvictionsPerSec"))
+                .isEqualTo(1L);
+    }
+
+    @Test
+    void metricsTellAFullPartitionFromAnEmptyOne() {
+        config = new ShareFetchConfig(LOCK_MS, 5, 2, "earliest", false, true);
+        MetricReader metrics = metrics();
+        String open = OF_GROUPS + "RequestTopicPartitionsFetchRatio,group=g";
+        String waits = OF_GROUPS + "TopicPartitionsAcquireTimeMs,group=g";
+        ShareMember member = member("m1");
+        append(batch("a"));
+        now(member.fetch(wanting(10, 500)));
+
+        member.fetch(wanting(10, 500));
+        tasks.runForMs(500);
+        assertThat(metrics.read(open, "Min")).isEqualTo(100.0);
+        assertThat(metrics.read(waits, "Max")).isEqualTo(0.0);
+
+        append(batch("b"));
+        now(member.fetch(wanting(10, 500)));
+        member.fetch(wanting(10, 500));
+        tasks.runForMs(500);
+        assertThat(metrics.read(open, "Min")).isEqualTo(0.0);
+        assertThat(metrics.read(waits, "Max")).isEqualTo(500.0);
+        assertThat(metrics.count(OF_GROUPS + "PartitionLoadTimeMs")).isEqualTo(1L);
+        assertThat(metrics.count("kafka.server:type=DelayedShareFetchMetrics,name=ExpiresPerSec"))
+                .isEqualTo(2L);
     }
 
     @Test

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShareSessionsTest {
-    private final ShareSessions sessions = new ShareSessions(1);
+    private final ShareSessions sessions =
+            new ShareSessions(1, new ShareFetchMeters(new SimClock()));
 
     private static List<Shared> partitions(int from, int count) {
         return IntStream.range(from, from + count)

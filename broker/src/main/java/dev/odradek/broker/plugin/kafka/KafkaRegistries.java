@@ -37,7 +37,10 @@ final class KafkaRegistries {
 
     /// Group and name of those that are statistics in Kafka, and so always a `Double`.
     private static final Pattern MEASURED =
-            Pattern.compile("(socket-server|client)-metrics .*|.*-(rate|avg|max)");
+            Pattern.compile(
+                    "(socket-server|client)-metrics .*|.*-(rate|avg|max|p\\d+)"
+                            + "|group-coordinator-metrics (offset-.*|.*-rebalance)-count"
+                            + "|share-coordinator-metrics (write-total|last-pruned-offset)");
 
     private static final FailureLog failures =
             new FailureLog(LoggerFactory.getLogger(KafkaRegistries.class));

@@ -1,0 +1,57 @@
+package dev.odradek.base.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.odradek.base.task.WorkerPool;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class MeasuredPoolTest {
+    private final AtomicLong nanos = new AtomicLong();
+    private final Queue<Runnable> held = new ArrayDeque<>();
+    private final MeasuredPool pool =
+            new MeasuredPool(new Holding("pool", held), 2, new TestClock(nanos));
+
+    private record Holding(String name, Queue<Runnable> tasks) implements WorkerPool {
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private void passMs(long ms) {
+        nanos.addAndGet(ms * 1_000_000);
+    }
+
+    @Test
+    void aTaskKeepsOneThreadBusyWhileItRuns() {
+        pool.execute(() -> {
+            passMs(60);
+            assertThat(pool.idleShare()).isEqualTo(0.7);
+        });
+        passMs(40);
+        held.remove().run();
+        passMs(200);
+
+        assertThat(pool.idleShare()).isEqualTo(0.9);
+        assertThat(pool.times().waits().read("Max")).isEqualTo(40.0);
+        assertThat(pool.times().work().read("Max")).isEqualTo(60.0);
+    }
+
+    @Test
+    void aTaskThatFailsLeavesItsThreadIdle() {
+        pool.execute(() -> {
+            throw new IllegalStateException();
+        });
+        assertThatIllegalStateException().isThrownBy(held.remove()::run);
+        passMs(100);
+
+        assertThat(pool.idleShare()).isEqualTo(1.0);
+    }
+}
