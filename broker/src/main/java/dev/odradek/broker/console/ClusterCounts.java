@@ -61,8 +61,10 @@ final class ClusterCounts {
         }
     }
 
+    /// Replicas that a move is still copying are no trouble.
     static boolean isUnderReplicated(PartitionRegistration partition) {
-        return partition.isr().size() < partition.replicas().size();
+        return partition.isr().size()
+                < partition.replicas().size() - partition.addingReplicas().size();
     }
 
     /// Of the whole cluster.
