@@ -69,7 +69,7 @@ function Shell({ me, reload }) {
 
 function Side({ me, first, reload }) {
   const [isOpen, setOpen] = useState(false)
-  useEffect(() => setOpen(false), [first])
+  useLayoutEffect(() => setOpen(false), [first])
   const logout = async () => {
     await post('logout').catch(failure => say(failure.message))
     reload()

@@ -1,4 +1,4 @@
-import { useEffect, useState } from './dom.js'
+import { useLayoutEffect, useState } from './dom.js'
 
 // Addresses within the page, such as #/topics/orders/records?partition=3: they can be shared, and the browser's history has them.
 
@@ -33,7 +33,8 @@ function parse(hash) {
 
 export function useRoute() {
   const [route, setRoute] = useState(() => parse(location.hash))
-  useEffect(() => {
+  // At once: a link can be followed as soon as it is drawn.
+  useLayoutEffect(() => {
     const changed = () => setRoute(parse(location.hash))
     addEventListener('hashchange', changed)
     return () => removeEventListener('hashchange', changed)
