@@ -12,6 +12,7 @@ const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
 
 const WIDE = { width: 1280, height: 900 }
 const NARROW = { width: 390, height: 900 }
+const AFAR_MS = 200
 
 const FLAGS = [
   '--headless',
@@ -51,6 +52,12 @@ export async function withConsole({ base, pictures }, test) {
   }
 }
 
+/** Waits until the page has heard of the link that was followed last, and has all answers that it needs for it. */
+export async function isLoaded(page) {
+  await page.evaluate(() => new Promise(done => requestAnimationFrame(() => setTimeout(done))))
+  await page.waitForFunction(() => !document.querySelector('.loading, [aria-busy=true]'))
+}
+
 class Look {
   constructor(page, base, pictures, faults) {
     Object.assign(this, { page, base, pictures, faults, shown: 0 })
@@ -64,7 +71,14 @@ class Look {
 
   async isThere() {
     await this.page.locator('h1').first().waitFor()
-    await this.page.waitForFunction(() => !document.querySelector('.loading, [aria-busy=true]'))
+    await isLoaded(this.page)
+  }
+
+  /** From now on answers take longer than some keys: a test that does not wait for one fails every time, not now and then. */
+  async fromAfar() {
+    const browser = await this.page.context().newCDPSession(this.page)
+    await browser.send('Network.enable')
+    await browser.send('Network.emulateNetworkConditions', { offline: false, latency: AFAR_MS, downloadThroughput: -1, uploadThroughput: -1 })
   }
 
   /** Keeps a picture, and notes what axe finds in anybody's way. */

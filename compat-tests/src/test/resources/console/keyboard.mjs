@@ -1,5 +1,6 @@
 // The console without a mouse: every action by Tab, Enter, Space, arrows and typing.
 import assert from 'node:assert/strict'
+import { isLoaded } from './browser.mjs'
 
 const TABS_MAX = 300
 /** Tables, which arrows scroll, and the browser's own window have the focus in between. */
@@ -29,6 +30,8 @@ export class Hands {
 
   /** Presses Tab, or another key, until the focus is there, where it must be seen. */
   async tabTo(name, key = 'Tab') {
+    // Until then the keys would pass the page, and find a link of the same name at its side.
+    await isLoaded(this.page)
     for (let i = 0; i < TABS_MAX; i++) {
       await this.keys.press(key)
       if ((await this.focused()) === name) {
@@ -87,7 +90,7 @@ export class Hands {
   async open(name, title = name) {
     await this.enter(name)
     await this.hasFocus(title)
-    await this.page.waitForFunction(() => !document.querySelector('.loading, [aria-busy=true]'))
+    await isLoaded(this.page)
   }
 
   said(text) {
@@ -96,6 +99,11 @@ export class Hands {
 
   shown(text) {
     return this.page.getByText(text).first().waitFor()
+  }
+
+  /** Waits until a list has so many items: `1 topic`, which is a part of `10,001 topics`, too. */
+  listed(total) {
+    return this.page.locator('.total').getByText(total, { exact: true }).waitFor()
   }
 
   /** Types the word that a dialog wants before it destroys something. */
@@ -159,10 +167,17 @@ export const CHANGES = {
     await hands.hasFocus('Produce a record')
   },
   async 'configs/alter'(hands) {
-    await hands.enter('Settings')
+    await hands.open('Settings', 'Settings of nodes')
+    await hands.enter('Add a setting')
+    await hands.hasFocus('Name')
+    await hands.keys.type('log.retention.ms')
+    await hands.fill('Value', '86400000')
+    await hands.keys.press('Enter')
+    await hands.said('log.retention.ms was set')
+    await hands.hasFocus('Add a setting')
     await hands.open('Topics')
     await hands.fill('Search topics', 'typed')
-    await hands.shown('1 topic')
+    await hands.listed('1 topic')
     await hands.enter('typed')
     await hands.hasFocus('Topics / typed')
     await hands.enter('Settings')
@@ -296,10 +311,10 @@ export const VIEWS = {
   async 'search, filter and turn pages'(hands) {
     await hands.open('Topics')
     await hands.fill('Search topics', 'topic-00')
-    await hands.shown('100 topics')
+    await hands.listed('100 topics')
     await hands.hasFocus('Search topics')
     await hands.type('topic-0')
-    await hands.shown('1,000 topics')
+    await hands.listed('1,000 topics')
     await hands.enter('Next page')
     await hands.shown('Page 2')
     await hands.hasFocus('Next page')
@@ -312,14 +327,14 @@ export const VIEWS = {
     await hands.fill('Search topics', '')
     await hands.tabTo('Only those with problems')
     await hands.keys.press('Space')
-    await hands.shown('1 topic')
+    await hands.listed('1 topic')
     await hands.hasFocus('Only those with problems')
   },
   async 'read records'(hands) {
     await hands.enter('ill')
     await hands.open('Topics')
     await hands.fill('Search topics', 'orders')
-    await hands.shown('1 topic')
+    await hands.listed('1 topic')
     await hands.enter('orders')
     await hands.hasFocus('Topics / orders')
     await hands.enter('Records')
@@ -346,7 +361,7 @@ export const VIEWS = {
   async 'see the rest of a long table'(hands) {
     await hands.open('Groups')
     await hands.fill('Search groups', 'wide')
-    await hands.shown('1 group')
+    await hands.listed('1 group')
     await hands.enter('wide')
     await hands.hasFocus('Groups / wide')
     await hands.enter('Show more')
@@ -368,7 +383,7 @@ export const VIEWS = {
     await hands.open('Settings', 'Settings of nodes')
     await hands.enter('Node 1')
     await hands.fill('Search settings', 'cleaner')
-    await hands.shown('1 setting')
+    await hands.listed('1 setting')
     await hands.enter('log.cleaner.threads')
     await hands.shown('Threads that compact logs')
     await hands.tabTo('Only what is set', 'Shift+Tab')

@@ -36,6 +36,12 @@ const step = (name, act) => {
   return act()
 }
 
+const hide = (page, isHidden) =>
+  page.evaluate(value => {
+    Object.defineProperty(document, 'hidden', { value, configurable: true })
+    document.dispatchEvent(new Event('visibilitychange'))
+  }, isHidden)
+
 const tests = {
   /** Every page, with nothing that keeps anybody out. */
   async pages() {
@@ -262,21 +268,29 @@ const tests = {
     await withConsole({ base, pictures }, async (page, look) => {
       let asked = 0
       page.on('request', () => asked++)
-      const hide = isHidden =>
-        page.evaluate(value => {
-          Object.defineProperty(document, 'hidden', { value, configurable: true })
-          document.dispatchEvent(new Event('visibilitychange'))
-        }, isHidden)
       await page.clock.install()
       await look.at('')
-      await page.clock.pauseAt(Date.now() + 60_000)
-      await hide(true)
+      await hide(page, true)
       const before = asked
       await page.clock.runFor(60_000)
       assert.equal(asked, before)
       const again = page.waitForRequest(/overview/)
-      await hide(false)
+      await hide(page, false)
       await again
+    })
+  },
+
+  /** Where two answers say the same, the overview lets the node keep the next one back, for as long as somebody looks. */
+  async resting() {
+    await withConsole({ base, pictures }, async (page, look) => {
+      const waits = request => request.url().endsWith('overview?after=7')
+      await page.route(/api\/overview/, async route => {
+        if (!waits(route.request())) await route.fulfill({ json: { ...(await (await route.fetch()).json()), changes: 7 } })
+      })
+      await Promise.all([page.waitForRequest(waits), look.at('')])
+      await Promise.all([page.waitForEvent('requestfailed', waits), hide(page, true)])
+      await Promise.all([page.waitForResponse(/overview$/), hide(page, false)])
+      assert.equal(await page.locator('.problem').count(), 0)
     })
   },
 
@@ -331,6 +345,7 @@ const tests = {
     await withConsole({ base, pictures }, async (page, look) => {
       const hands = new Hands(page)
       await look.at('')
+      await look.fromAfar()
       for (const [name, act] of Object.entries(VIEWS)) await step(name, () => act(hands))
       for (const [path, act] of Object.entries(CHANGES)) {
         await step(path, async () => {

@@ -43,6 +43,7 @@ class ConsoleIT {
         try (ConsoleStub stub = ConsoleStub.start()) {
             Browser.run("pages", stub.address());
             Browser.run("hidden", stub.address());
+            Browser.run("resting", stub.address());
             Browser.run("keyboard", stub.address());
         }
     }
