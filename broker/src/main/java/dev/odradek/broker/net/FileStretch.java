@@ -79,7 +79,7 @@ final class FileStretch {
         boolean isLoaded = at == loadedAt;
         Object message;
         if (channel == null || whole || !takesFiles) {
-            message = isLoaded ? read(allocator, at, bytes) : readResident(allocator, bytes);
+            message = isLoaded ? read(allocator, bytes) : readResident(allocator, bytes);
         } else if (isLoaded || file.isResident(at, bytes)) {
             shares++;
             message = new RecordsRegion(channel, this, at, bytes);
@@ -114,18 +114,18 @@ final class FileStretch {
         }
     }
 
-    private ByteBuf read(ByteBufAllocator allocator, long position, int size) throws IOException {
+    private ByteBuf read(ByteBufAllocator allocator, int size) throws IOException {
         DiskFile file = records.lease().file();
         ByteBuf bytes = allocator.directBuffer(size, size);
         try {
-            int read = file.read(bytes.internalNioBuffer(0, size), position);
+            int read = file.read(bytes.internalNioBuffer(0, size), at);
             if (read != size) {
                 throw new EOFException(
                         file.path()
                                 + " ends "
                                 + (size - read)
                                 + " bytes before byte "
-                                + (position + size));
+                                + (at + size));
             }
             return bytes.writerIndex(size);
         } catch (IOException | RuntimeException | Error e) {
