@@ -1,12 +1,15 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.base.measure.Metric;
 import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.PartitionSources;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
+import dev.odradek.wire.TopicPartition;
 import java.io.OutputStream;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
@@ -31,18 +34,17 @@ public class ScrapeBenchmark extends PartBenchmark {
     @Setup
     public void prepare() {
         var metrics = new Metrics();
+        List<TopicPartition> all =
+                IntStream.range(0, partitions)
+                        .mapToObj(i ->
+                                new TopicPartition(
+                                        TOPICS[i / PARTITIONS_PER_TOPIC], i % PARTITIONS_PER_TOPIC))
+                        .toList();
+        var sources = new PartitionSources<TopicPartition>(() -> all, id -> id, id -> id);
         for (int i = 0; i < SERIES_PER_PARTITION; i++) {
             metrics.addAll(
                     "kafka.log:type=Log,name=Figure" + i + ",topic=*,partition=*",
-                    visitor -> {
-                        for (int p = 0; p < partitions; p++) {
-                            long value = offset + p;
-                            visitor.metric(
-                                    new Metric.Gauge(() -> value),
-                                    TOPICS[p / PARTITIONS_PER_TOPIC],
-                                    Integer.toString(p % PARTITIONS_PER_TOPIC));
-                        }
-                    });
+                    sources.source(id -> offset + id.partition()));
         }
         text = new MetricsText(metrics, null, null);
     }

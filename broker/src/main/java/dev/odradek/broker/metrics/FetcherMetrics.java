@@ -86,7 +86,7 @@ public final class FetcherMetrics {
 
         @Override
         public @Nullable Metric find(List<String> values) {
-            TopicPartition partition = PartitionSource.partition(values.get(1), values.get(2));
+            TopicPartition partition = PartitionSources.partition(values.get(1), values.get(2));
             FollowerLag lag = partition == null ? null : fetchers.lag(partition);
             return lag == null || !lag.fetcher().equals(values.getFirst()) ? null : gauge(lag);
         }

@@ -12,7 +12,7 @@ public final class LogGauges {
     private static final String EACH = "kafka.log:type=Log,name=%s,topic=*,partition=*";
 
     /// Of each log, by the name of the metric.
-    private static final Map<String, Function<PartitionLog, Object>> VALUES =
+    private static final Map<String, Function<PartitionLog, Number>> VALUES =
             Map.of(
                     "NumLogSegments", PartitionLog::segmentCount,
                     "LogStartOffset", PartitionLog::logStartOffset,
@@ -39,20 +39,17 @@ public final class LogGauges {
                 logs,
                 path -> logs.isCordoned(path) ? 1 : 0);
         CleanerGauges.add(metrics, logs);
+        var current =
+                new PartitionSources<PartitionLog>(
+                        logs::all, logs::get, PartitionLog::topicPartition);
+        // Copies on their way into another directory.
+        var futures =
+                new PartitionSources<PartitionLog>(
+                        logs::futures, logs::future, PartitionLog::topicPartition);
         VALUES.forEach((name, value) -> {
+            metrics.addAll(EACH.formatted(name), current.source(value));
             metrics.addAll(
-                    EACH.formatted(name),
-                    new PartitionSource<>(
-                            logs::all, logs::get, PartitionLog::topicPartition, value));
-            // Copies on their way into another directory.
-            metrics.addAll(
-                    EACH.formatted(name) + ",is-future=*",
-                    new FutureSource(
-                            new PartitionSource<>(
-                                    logs::futures,
-                                    logs::future,
-                                    PartitionLog::topicPartition,
-                                    value)));
+                    EACH.formatted(name) + ",is-future=*", new FutureSource(futures.source(value)));
         });
     }
 

@@ -24,10 +24,13 @@ public final class PartitionGauges {
 
     private final Metrics metrics;
     private final Partitions partitions;
+    private final PartitionSources<Partition> sources;
 
     private PartitionGauges(Metrics metrics, Partitions partitions) {
         this.metrics = metrics;
         this.partitions = partitions;
+        this.sources =
+                new PartitionSources<>(partitions::all, partitions::get, Partition::topicPartition);
     }
 
     /// @param offlineReplicas how many replicas of this broker are not among `partitions`, since
@@ -72,11 +75,8 @@ public final class PartitionGauges {
                                 : 0);
     }
 
-    private void each(String name, Function<Partition, Object> value) {
-        metrics.addAll(
-                PARTITION.formatted(name),
-                new PartitionSource<>(
-                        partitions::all, partitions::get, Partition::topicPartition, value));
+    private void each(String name, Function<Partition, Number> value) {
+        metrics.addAll(PARTITION.formatted(name), sources.source(value));
     }
 
     private void addCounts(

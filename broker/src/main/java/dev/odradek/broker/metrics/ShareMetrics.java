@@ -112,7 +112,7 @@ public final class ShareMetrics {
 
         @Override
         public @Nullable Metric find(List<String> values) {
-            TopicPartition partition = PartitionSource.partition(values.get(1), values.get(2));
+            TopicPartition partition = PartitionSources.partition(values.get(1), values.get(2));
             SharePartitionMeters found =
                     partition == null ? null : all.get(new PartitionKey(values.get(0), partition));
             return found == null ? null : metric.apply(found);

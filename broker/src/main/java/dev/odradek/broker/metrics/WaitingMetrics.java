@@ -77,7 +77,7 @@ public final class WaitingMetrics {
 
         @Override
         public @Nullable Metric find(List<String> values) {
-            TopicPartition partition = PartitionSource.partition(values.get(0), values.get(1));
+            TopicPartition partition = PartitionSources.partition(values.get(0), values.get(1));
             return partition == null ? null : meters.expiredProducesOf().get(partition);
         }
     }

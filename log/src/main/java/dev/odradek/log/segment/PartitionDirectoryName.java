@@ -82,7 +82,9 @@ public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) 
             int partition = Integer.parseInt(number);
             return partition < 0
                     ? null
-                    : new PartitionDirectoryName(new TopicPartition(topic, partition), purpose);
+                    // The partitions of a topic share one name in memory.
+                    : new PartitionDirectoryName(
+                            new TopicPartition(topic.intern(), partition), purpose);
         } catch (NumberFormatException e) {
             return null;
         }

@@ -35,6 +35,12 @@ final class Family {
         line.write(out, number, values);
     }
 
+    /// @param lines of one partition at least
+    void addAll(PartitionLines lines, int column) {
+        begin();
+        lines.write(out, line, column);
+    }
+
     private void begin() {
         if (!begun) {
             out.bytes(heading);

@@ -56,6 +56,19 @@ final class Line {
         out.newLine();
     }
 
+    /// For a line with two labels.
+    ///
+    /// @param topic from [TextWriter#labelBytes]
+    void writeOfPartition(TextWriter out, long number, byte[] topic, int partition) {
+        out.bytes(pieces[0]);
+        out.bytes(topic);
+        out.bytes(pieces[1]);
+        out.number(partition);
+        out.bytes(pieces[2]);
+        out.number(number);
+        out.newLine();
+    }
+
     private void begin(TextWriter out, String... values) {
         for (int i = 0; i < pieces.length - 1; i++) {
             out.bytes(pieces[i]);

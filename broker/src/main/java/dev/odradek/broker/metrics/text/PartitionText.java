@@ -1,7 +1,9 @@
 package dev.odradek.broker.metrics.text;
 
+import dev.odradek.broker.metrics.PartitionTable;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
@@ -9,78 +11,90 @@ import dev.odradek.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 
 /// Topics and brokers under the names of kafka_exporter. That runs once in a cluster, and many
 /// queries sum up what it tells: so each series comes from one broker alone, the partition's
 /// leader.
 final class PartitionText {
+    private static final List<Column> COLUMNS =
+            List.of(
+                    new Column(
+                            "current_offset",
+                            "End of what consumers may read",
+                            led -> led.log().highWatermark()),
+                    new Column(
+                            "oldest_offset",
+                            "First offset that is kept",
+                            led -> led.log().logStartOffset()),
+                    new Column("leader", "Broker that leads", led -> led.leading().leaderId()),
+                    new Column(
+                            "leader_is_preferred",
+                            "1 where the first replica leads",
+                            led ->
+                                    yes(
+                                            led.leading().replicas().getFirst()
+                                                    == led.leading().leaderId())),
+                    new Column("replicas", "Replicas", led -> led.leading().replicas().size()),
+                    new Column(
+                            "in_sync_replica",
+                            "Replicas in sync",
+                            led -> led.leading().isr().size()),
+                    new Column(
+                            "under_replicated_partition",
+                            "1 where a replica is not in sync",
+                            led ->
+                                    yes(
+                                            led.leading().isr().size()
+                                                    < led.leading().replicas().size())));
+
     private final int brokerId;
     private final ClusterImage image;
-    private final List<Led> led;
+    private final PartitionTable table;
     private final TextWriter out;
 
-    /// A partition that is led here, looked up once for all that is told of it.
-    ///
-    /// @param index as text
-    private record Led(Partition partition, Leading leading, String topic, String index) {}
+    /// A partition that is led here.
+    private record Led(PartitionLog log, Leading leading) {}
+
+    private record Column(String name, String help, ToLongFunction<Led> value) {}
 
     PartitionText(
             int brokerId, ClusterImage image, Collection<Partition> partitions, TextWriter out) {
         this.brokerId = brokerId;
         this.image = image;
         this.out = out;
-        this.led = new ArrayList<>(partitions.size());
+        List<Led> led = new ArrayList<>(partitions.size());
         for (Partition partition : partitions) {
             if (partition.leadership() instanceof Leading leading) {
-                var of = partition.topicPartition();
-                led.add(new Led(partition, leading, of.topic(), Integer.toString(of.partition())));
+                led.add(new Led(partition.log(), leading));
             }
         }
+        table =
+                new PartitionTable(
+                        led,
+                        (Led each) -> each.log().topicPartition(),
+                        COLUMNS.stream().map(Column::value).toList());
     }
 
     void write() {
         brokers();
-        topics();
-        each(
-                "current_offset",
-                "End of what consumers may read",
-                (partition, _) -> partition.log().highWatermark());
-        each(
-                "oldest_offset",
-                "First offset that is kept",
-                (partition, _) -> partition.log().logStartOffset());
-        each("leader", "Broker that leads", (_, leading) -> leading.leaderId());
-        each(
-                "leader_is_preferred",
-                "1 where the first replica leads",
-                (_, leading) -> yes(leading.replicas().getFirst() == leading.leaderId()));
-        each("replicas", "Replicas", (_, leading) -> leading.replicas().size());
-        each("in_sync_replica", "Replicas in sync", (_, leading) -> leading.isr().size());
-        each(
-                "under_replicated_partition",
-                "1 where a replica is not in sync",
-                (_, leading) -> yes(leading.isr().size() < leading.replicas().size()));
+        if (table.rows() > 0) {
+            topics();
+            partitions();
+        }
     }
 
     private static long yes(boolean is) {
         return is ? 1 : 0;
     }
 
-    private void each(String name, String help, ToLongBiFunction<Partition, Leading> value) {
-        var family =
-                new Family(
-                        out,
-                        "kafka_topic_partition_" + name,
-                        SeriesType.GAUGE,
-                        help,
-                        "topic",
-                        "partition");
-        for (Led each : led) {
-            family.add(
-                    value.applyAsLong(each.partition(), each.leading()),
-                    each.topic(),
-                    each.index());
+    private void partitions() {
+        var lines = new PartitionLines(table);
+        for (int i = 0; i < COLUMNS.size(); i++) {
+            Column column = COLUMNS.get(i);
+            String name = "kafka_topic_partition_" + column.name();
+            new Family(out, name, SeriesType.GAUGE, column.help(), "topic", "partition")
+                    .addAll(lines, i);
         }
     }
 
@@ -92,13 +106,11 @@ final class PartitionText {
                         SeriesType.GAUGE,
                         "Partitions of a topic",
                         "topic");
-        for (Led each : led) {
+        for (int row = 0; row < table.rows(); row++) {
             TopicImage topic =
-                    each.partition().topicPartition().partition() == 0
-                            ? image.topics().topic(each.topic())
-                            : null;
+                    table.index(row) == 0 ? image.topics().topic(table.topic(row)) : null;
             if (topic != null) {
-                family.add(topic.partitions().size(), each.topic());
+                family.add(topic.partitions().size(), table.topic(row));
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.odradek.base.task.FailureLog;
 import dev.odradek.broker.metrics.MetricName;
 import dev.odradek.broker.metrics.MetricSource;
 import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.PartitionSources;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,11 +56,17 @@ final class RegistryText {
     }
 
     void write(TextWriter out) {
+        var tables = new HashMap<PartitionSources<?>, PartitionLines>();
         for (List<Part> family : families()) {
             out.bytes(family.getFirst().column().heading());
             for (Part part : family) {
-                part.source()
-                        .forEach((metric, values) -> write(out, part.column(), metric, values));
+                if (part.source() instanceof PartitionSources<?>.Source source) {
+                    tables.computeIfAbsent(source.among(), all -> new PartitionLines(all.table()))
+                            .write(out, part.column().line(), source.column());
+                } else {
+                    part.source()
+                            .forEach((metric, values) -> write(out, part.column(), metric, values));
+                }
             }
         }
     }

@@ -69,6 +69,14 @@ public final class TextWriter {
         }
     }
 
+    /// What [#label] writes, for a short value that comes many times.
+    static byte[] labelBytes(String value) {
+        return value.replace("\\", "\\\\")
+                .replace("\"", "\\\"")
+                .replace("\n", "\\n")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
     private void escape(String value, int from, int until) {
         byte[] to = piece;
         int at = used;

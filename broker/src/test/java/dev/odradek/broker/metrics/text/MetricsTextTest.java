@@ -8,6 +8,7 @@ import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Timer;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.PartitionSources;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.groups.GroupProgress;
 import dev.odradek.wire.TopicPartition;
@@ -16,6 +17,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MetricsTextTest {
     private static final Clock CLOCK = Clock.system();
@@ -115,6 +119,33 @@ class MetricsTextTest {
         assertThat(strimzi())
                 .contains("kafka_server_a_sound 1.5\n")
                 .doesNotContain("kafka_server_a_broken 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 128, 129, 5_000})
+    void partitionsReadTogetherAreThoseReadOneByOne(int count) {
+        List<String> topics = List.of("orders", "\"\\\n<b>", "עברית \uD83D");
+        var partitions = new ArrayList<TopicPartition>();
+        for (int i = 0; i < count; i++) {
+            partitions.add(new TopicPartition(topics.get(i % topics.size()), i));
+        }
+        var sources = new PartitionSources<TopicPartition>(() -> partitions, id -> id, id -> id);
+        var singly = new Metrics();
+        Map.of("Size", Long.MAX_VALUE, "LogStartOffset", 7L)
+                .forEach((name, first) -> {
+                    String kind = "kafka.log:type=Log,name=" + name + ",topic=*,partition=*";
+                    var source = sources.source(id -> first - id.partition());
+                    metrics.addAll(kind, source);
+                    singly.addAll(kind, source::forEach);
+                });
+
+        for (Naming naming : List.of(Naming.STRIMZI, Naming.CONFLUENT)) {
+            String text = text(new RegistryText(metrics, naming)::write);
+
+            assertThat(text).isEqualTo(text(new RegistryText(singly, naming)::write));
+            assertThat(text.lines().filter(line -> line.startsWith("kafka_log")))
+                    .hasSize(2 * count);
+        }
     }
 
     @Test
