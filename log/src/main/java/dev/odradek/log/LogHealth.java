@@ -38,6 +38,10 @@ final class LogHealth {
         return own != null ? own : ofDirectory.failure();
     }
 
+    boolean isOf(DirectoryHealth logDirectory) {
+        return ofDirectory.equals(logDirectory);
+    }
+
     boolean isClosed() {
         return closed;
     }

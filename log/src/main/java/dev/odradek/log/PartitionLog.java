@@ -117,6 +117,11 @@ public final class PartitionLog {
         return state.directory;
     }
 
+    /// Whether it lies in the log directory that has this health.
+    public boolean isIn(DirectoryHealth logDirectory) {
+        return state.health.isOf(logDirectory);
+    }
+
     /// For whoever keeps the log: flushes, retention, cleaning, moves, and its end.
     public LogUpkeep upkeep() {
         return upkeep;

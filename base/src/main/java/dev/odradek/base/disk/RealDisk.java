@@ -190,12 +190,15 @@ public final class RealDisk implements Disk {
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        return Files.getFileStore(path).getUsableSpace();
+        // A file store is looked for among all mounts. But it alone says why nothing can be told.
+        long bytes = path.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(path).getUsableSpace();
     }
 
     @Override
     public long totalBytes(Path path) throws IOException {
-        return Files.getFileStore(path).getTotalSpace();
+        long bytes = path.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(path).getTotalSpace();
     }
 
     @Override

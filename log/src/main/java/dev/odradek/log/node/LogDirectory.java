@@ -216,7 +216,7 @@ final class LogDirectory {
 
     /// Whether `log` lies in it.
     boolean holds(PartitionLog log) {
-        return path.equals(log.directory().getParent());
+        return log.isIn(health);
     }
 
     /// Null when the directory has none.
