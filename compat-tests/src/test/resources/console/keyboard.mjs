@@ -318,7 +318,7 @@ export const VIEWS = {
     await hands.enter('Next page')
     await hands.shown('Page 2')
     await hands.hasFocus('Next page')
-    for (let page = 3; page <= 10; page++) {
+    for (let page = 3; page <= 20; page++) {
       await hands.keys.press('Enter')
       await hands.shown(`Page ${page}`)
     }
@@ -365,7 +365,7 @@ export const VIEWS = {
     await hands.enter('wide')
     await hands.hasFocus('Groups / wide')
     await hands.enter('Show more')
-    await hands.shown('300 of 450 partitions')
+    await hands.shown('250 of 450 partitions')
     await hands.keys.press('Enter')
     // All is shown, and the button has gone.
     await hands.page.locator('.pager').waitFor({ state: 'detached' })

@@ -68,7 +68,7 @@ class ConsoleSpeedIT {
     private static final int RECORDS = 100;
     private static final int VALUE_BYTES = 100;
 
-    /// What a list shows at a time.
+    /// What the node lists at a time, unless it is asked for fewer.
     private static final int ROWS = 100;
 
     /// In the order in which the first page asks.

@@ -18,7 +18,9 @@ final class TrainingVisit {
                     "/metrics",
                     "/console/index.html",
                     "/console/api/me",
-                    "/console/api/overview");
+                    "/console/api/overview",
+                    "/console/api/topics",
+                    "/console/api/groups");
 
     private TrainingVisit() {}
 

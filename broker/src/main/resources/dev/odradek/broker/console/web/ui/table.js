@@ -4,6 +4,9 @@ import { go, to } from './route.js'
 import { useServer } from './server.js'
 import { Empty, Loaded } from './states.js'
 
+/** About two screens full. A page takes most of its time to lay out its rows. */
+const ROWS = 50
+
 /**
  * @param columns each `{ name, cell, isNumber }`, where `cell` makes the content from a row; the first names the row
  * @param keyOf what tells a row from the others
@@ -37,9 +40,8 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
 
 /** Rows that are all here already: at first as many as a page of a list has. */
 export function LongTable({ rows, noun, ...table }) {
-  const AT_FIRST = 100
   const STEP = 200
-  const [shown, setShown] = useState(AT_FIRST)
+  const [shown, setShown] = useState(ROWS)
   return h(
     'div',
     null,
@@ -92,7 +94,7 @@ export function Search({ label, value, onSearch }) {
 export function List({ path, noun, route, parts = route.parts, ask = {}, everyMs = 10_000, columns, keyOf, empty, bar = () => null, above = () => null }) {
   const { search = '', after, page = '1' } = route.parameters
   const here = changes => to(parts, { ...route.parameters, ...changes })
-  const from = useServer(path, { ...ask, search, after }, everyMs)
+  const from = useServer(path, { limit: ROWS, ...ask, search, after }, everyMs)
   // Of what is shown, which may still be the page before.
   const shown = useRef(page)
   if (!from.isBehind) shown.current = page
