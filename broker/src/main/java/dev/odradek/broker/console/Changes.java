@@ -13,15 +13,19 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe: all is behind this object's monitor, which is not held when a wait ends.
 final class Changes {
     /// Proxies commonly give up on an answer after a minute.
-    static final long WAIT_MS_MAX = 55_000;
+    static final long WAIT_MS_MAX = 54_000;
 
     /// Each keeps a connection and a place among the console's requests; further ones do not wait.
     static final int WAITING_MAX = 16;
+
+    /// A page that does not wait asks as often.
+    static final int TICKS_PER_LOOK = 3;
 
     private final BooleanSupplier hasChanged;
     private final Clock clock;
     private final ArrayDeque<Wait> waiting = new ArrayDeque<>();
     private long version;
+    private long ticks;
 
     private record Wait(long version, long untilNanos, CompletableFuture<Void> end) {}
 
@@ -39,7 +43,7 @@ final class Changes {
         return version;
     }
 
-    /// Completes when there is another version than `seen`, after [#WAIT_MS_MAX] at the latest.
+    /// Completes at the first look that finds another version than `seen`, or [#WAIT_MS_MAX] gone.
     synchronized CompletableFuture<Void> after(long seen) {
         if (seen != version() || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.completedFuture(null);
@@ -52,9 +56,16 @@ final class Changes {
 
     /// Ends the waits that are over. To be called about once a second.
     void tick() {
+        if (!isTimeToLook()) {
+            return;
+        }
         for (Wait over = nextOver(); over != null; over = nextOver()) {
             over.end().complete(null);
         }
+    }
+
+    private synchronized boolean isTimeToLook() {
+        return !waiting.isEmpty() && ++ticks % TICKS_PER_LOOK == 0;
     }
 
     /// The oldest is the first to be over, by its version and by its time.

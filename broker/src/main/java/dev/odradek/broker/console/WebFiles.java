@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any but event loops.
 final class WebFiles {
-    private static final String FOLDER = "web/";
+    private static final String FOLDER =
+            WebFiles.class.getPackageName().replace('.', '/') + "/web/";
     private static final int NOT_MODIFIED = 304;
 
     /// Folders and a file, none of which is hidden or leads upwards.
@@ -153,7 +154,8 @@ final class WebFiles {
     }
 
     private static byte @Nullable [] read(String name) {
-        try (InputStream file = WebFiles.class.getResourceAsStream(FOLDER + name)) {
+        // The class itself would look through all modules of the JDK first.
+        try (InputStream file = WebFiles.class.getModule().getResourceAsStream(FOLDER + name)) {
             return file == null ? null : file.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException("web/" + name + " cannot be read from the jar", e);

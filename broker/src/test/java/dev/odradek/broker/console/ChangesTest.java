@@ -15,14 +15,20 @@ class ChangesTest {
     private final AtomicBoolean changed = new AtomicBoolean();
     private final Changes changes = new Changes(() -> changed.getAndSet(false), clock);
 
+    private void look() {
+        for (int i = 0; i < Changes.TICKS_PER_LOOK; i++) {
+            changes.tick();
+        }
+    }
+
     @Test
     void aWaitEndsWithTheNextChange() {
         var wait = changes.after(changes.version());
-        changes.tick();
+        look();
         assertThat(wait).isNotDone();
 
         changed.set(true);
-        changes.tick();
+        look();
         assertThat(wait).isCompleted();
     }
 
@@ -38,7 +44,7 @@ class ChangesTest {
         var earlier = changes.after(changes.version());
         changed.set(true);
         var later = changes.after(changes.version());
-        changes.tick();
+        look();
 
         assertThat(earlier).isCompleted();
         assertThat(later).isNotDone();
@@ -51,11 +57,11 @@ class ChangesTest {
         assertThat(changes.after(seen)).isCompleted();
 
         tasks.runForMs(Changes.WAIT_MS_MAX - 1);
-        changes.tick();
+        look();
         assertThat(waits).allSatisfy(wait -> assertThat(wait).isNotDone());
 
         tasks.runForMs(1);
-        changes.tick();
+        look();
         assertThat(waits).allSatisfy(wait -> assertThat(wait).isCompleted());
         assertThat(changes.after(seen)).isNotDone();
     }
