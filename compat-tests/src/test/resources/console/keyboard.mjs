@@ -167,6 +167,21 @@ export const CHANGES = {
     await hands.hasFocus('Produce a record')
   },
   async 'configs/alter'(hands) {
+    await hands.open('Client metrics', 'Metrics of clients')
+    await hands.enter('Add a subscription')
+    await hands.hasFocus('Name')
+    await hands.keys.type('consumers')
+    await hands.fill('Metrics', 'org.apache.kafka.consumer.')
+    await hands.keys.press('Enter')
+    await hands.shown('org.apache.kafka.consumer.')
+    await hands.enter('Change consumers')
+    await hands.fill('Interval in ms', '420000')
+    await hands.keys.press('Enter')
+    await hands.shown('7 min')
+    await hands.enter('Delete consumers')
+    await hands.confirm('consumers')
+    await hands.said('consumers was deleted')
+    await hands.page.getByRole('button', { name: 'Delete consumers' }).waitFor({ state: 'detached' })
     await hands.open('Settings', 'Settings of nodes')
     await hands.enter('Add a setting')
     await hands.hasFocus('Name')
@@ -233,6 +248,11 @@ export const CHANGES = {
     await hands.keys.press('Enter')
     await hands.said('zoe logs in')
     await hands.hasFocus('Add a user')
+    await hands.enter('New password for alice')
+    await hands.fill('Password', 'another')
+    await hands.keys.press('Enter')
+    await hands.said('alice logs in')
+    await hands.hasFocus('New password for alice')
   },
   async 'users/delete'(hands) {
     await hands.enter('Delete SCRAM-SHA-256 of zoe')
