@@ -322,6 +322,38 @@ class NodeConsoleTest {
     }
 
     @Test
+    void settingsAreOfferedToThoseWhoMaySeeOrChangeThem() throws Exception {
+        RunningNode node = secured(new RunningNode(root));
+        ConsoleBrowser alice = ConsoleBrowser.of(node);
+        try (node) {
+            node.format().start();
+            alice.awaitOpen().logIn("alice", "alice-secret");
+            ConsoleBrowser eve = alice.another();
+            eve.logIn("eve", "eve-secret");
+            alice.post("topics/create", "{'name':'" + TOPIC + "'}");
+            commit(_ -> node, TOPIC, 1, GROUP);
+
+            for (var page :
+                    Map.of("TOPIC", "topic?name=" + TOPIC, "GROUP", "group?id=" + GROUP)
+                            .entrySet()) {
+                var offered = new ArrayList<List<Object>>();
+                for (String operation : List.of("DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS")) {
+                    alice.post("acls/create", acl(operation + " " + page.getKey()));
+                    Answer answer = eve.get(page.getValue());
+                    offered.add(
+                            List.of(
+                                    answer.at("may", "seeConfigs"),
+                                    answer.at("may", "alterConfigs")));
+                }
+                assertThat(offered)
+                        .as(page.getValue())
+                        .containsExactly(
+                                List.of(false, false), List.of(true, false), List.of(true, true));
+            }
+        }
+    }
+
+    @Test
     void anAuthorizerOfTheUsersIsAskedAsByOtherClients() throws Exception {
         RunningNode node =
                 secured(new RunningNode(root))
