@@ -39,10 +39,8 @@ class ReportersIT {
                             + "|heartbeat|registration)-metrics|^ForwardingManager"
                             + "|type=(AssignmentsManager|TransactionMarkerChannelManager)",
                     "a node of ours has one connection for all that it asks another",
-                    "name=AvgIdleRatio|poll-idle-ratio-avg|queue-size|exempt-request-time"
-                            + "|type=BrokerMetadataListener|type=SnapshotEmitter"
-                            + "|type=AddPartitionsToTxnManager",
-                    "how busy single threads are is left to the system's own metrics",
+                    "queue-size|exempt-request-time|type=AddPartitionsToTxnManager",
+                    "these queues and times are not measured here",
                     "type=RequestMetrics,name=(RequestsPerSec|ErrorsPerSec)",
                     "which requests were made depends on the moment",
                     "clientSoftwareName=",
