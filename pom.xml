@@ -41,7 +41,9 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- The release whose message definitions the build reads, and the oracle of every compatibility test. -->
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.3.2</kafka.version>
+    <!-- For kafka-shell, connect-file, connect-basic-auth-extension and trogdor, whose 4.3.2 jars the build cannot resolve. -->
+    <kafka.extras.version>4.3.1</kafka.extras.version>
 
     <netty.version>4.2.18.Final</netty.version>
     <lz4.version>1.13.0</lz4.version>

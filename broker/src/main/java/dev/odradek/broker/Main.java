@@ -49,7 +49,7 @@ public final class Main {
 
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final FailureLog bugs = new FailureLog(log);
-    private static final String VERSION = "0.1.0 (Apache Kafka 4.3.1)";
+    private static final String VERSION = "0.1.0 (Apache Kafka 4.3.2)";
     private static final int OPEN_FILES_MAX = 3_000;
     private static final long CLOSE_MS_MAX = 30_000;
 
@@ -77,7 +77,7 @@ public final class Main {
                             _ -> QuickStart.properties(directory, overrides),
                             "",
                             StorageFormat::quickStart);
-            case StartCommand.Version _ -> System.out.println("4.3.1");
+            case StartCommand.Version _ -> System.out.println("4.3.2");
             case StartCommand.Help _ -> System.out.println(StartCommand.USAGE);
             case StartCommand.Wrong(var line) -> {
                 NodeLog.toStandardOutput();

@@ -87,7 +87,7 @@ final class Server {
     private static final int QUEUE_CAPACITY = 10_000;
 
     /// What monitoring expects of a Kafka node: that release's.
-    private static final String VERSION = "4.3.1";
+    private static final String VERSION = "4.3.2";
 
     private static final String COMMIT = "odradek";
     private static final long NETWORK_GRACE_MS = 2_000;

@@ -173,13 +173,14 @@ public final class KafkaLog implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        log.prepareActiveSegmentForClose();
         log.close();
         end();
     }
 
     /// Leaves the files as they are.
     public void kill() throws IOException {
-        log.closeHandlers();
+        log.closeQuietly();
         end();
     }
 

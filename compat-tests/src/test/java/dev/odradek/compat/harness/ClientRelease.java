@@ -27,7 +27,7 @@ public enum ClientRelease {
     V2_8_2("2.8.2"),
     V3_9_2("3.9.2"),
     /// The release we compare with.
-    CURRENT("4.3.1");
+    CURRENT("4.3.2");
 
     private static final String PROGRAMS = "dev.odradek.compat.client.";
 

@@ -100,7 +100,7 @@ class PathsIT {
                         env -i JAVA_HOME="$JAVA_HOME" bash kafka-topics.sh --version
                         """);
 
-        assertThat(ended.lines()).hasSize(3).last().isEqualTo("4.3.1");
+        assertThat(ended.lines()).hasSize(3).last().isEqualTo("4.3.2");
         assertThat(ended.lines().subList(0, 2)).allMatch(line -> line.matches(UUID));
     }
 

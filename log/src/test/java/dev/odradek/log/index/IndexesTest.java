@@ -62,7 +62,7 @@ final class IndexesTest {
         kafka.sanityCheck();
         assertThat(kafka.entries()).isEqualTo(2_000);
         assertThat(kafka.lastOffset()).isEqualTo(offset);
-        kafka.closeHandler();
+        kafka.close();
 
         long cut = BASE + (offset - BASE) / 2;
         reopened.truncateTo(cut);
@@ -120,7 +120,7 @@ final class IndexesTest {
         kafka.sanityCheck();
         assertThat(kafka.lastEntry().timestamp()).isEqualTo(200);
         assertThat(kafka.lastEntry().offset()).isEqualTo(BASE + 12);
-        kafka.closeHandler();
+        kafka.close();
         index.truncateTo(BASE + 12);
         assertThat(index.last()).isEqualTo(new TimeIndex.Entry(100, BASE + 3));
     }
