@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# shellcheck disable=SC2154 # the sourced scripts set variables
 # Runs a Java class: those of Odradek with the broker's jars, any other with the jars of Apache Kafka's own tools. The other
 # scripts call it, and it knows the environment variables of Kafka's script of this name:
 # JAVA_HOME KAFKA_HEAP_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_JMX_OPTS JMX_PORT KAFKA_LOG4J_OPTS KAFKA_OPTS
@@ -22,6 +23,7 @@ done
 base_dir=$(odradek_home "$script")
 . "$base_dir/bin/odradek-jdk.sh"
 . "$base_dir/bin/odradek-build.sh"
+. "$base_dir/bin/odradek-options.sh"
 odradek_libraries "$base_dir"
 
 daemon=false
@@ -35,32 +37,13 @@ while [ $# -gt 0 ]; do
   esac
 done
 
-# Each sets class_path, heap, performance and the array jvm of further options. Options of the JVM may precede the class.
-for class in "$@"; do [[ $class == -* ]] || break; done
-case $class in
-  kafka.Kafka | dev.odradek.broker.*) . "$base_dir/bin/odradek-node.sh" ;;
-  *) . "$base_dir/bin/odradek-tool.sh" ;;
+odradek_split_command "$@"
+case $main_class in
+  kafka.Kafka | dev.odradek.broker.*) program=node ;;
+  org.apache.kafka.connect.*) program=worker ;;
+  # The ports, agents and logs in the environment are those of a node.
+  *) program=tool; odradek_leave_node_alone ;;
 esac
-# What people add stands behind: plugins and agents in libs/ of a package, then CLASSPATH. A worker of Connect loads the
-# connectors of files from its plugin.path.
-for jar in "$base_dir"/libs/*.jar; do
-  case $jar in */connect-file-* | */libs/\*.jar) ;; *) class_path+=:$jar ;; esac
-done
-class_path+=${CLASSPATH:+:$CLASSPATH}
-LOG_DIR=${LOG_DIR:-$base_dir/logs}
-
-if [ -n "${log_gc:-}" ]; then
-  # Quoted for the JVM, to which a colon would end the name.
-  jvm+=("-Xlog:gc*:file=\"$LOG_DIR/$name-gc.log\":time,tags:filecount=10,filesize=100M")
-fi
-out=/dev/null
-[ "$daemon" = true ] && out=$LOG_DIR/$name.out
-if [ "$daemon" = true ] || [ -n "${log_gc:-}" ]; then
-  if ! { mkdir -p "$LOG_DIR" && : >"$out"; } 2>/dev/null; then
-    echo "The log can not be written to $LOG_DIR: set LOG_DIR to a folder in which $name may write"
-    exit 1
-  fi
-fi
 
 if [ -n "${JMX_PORT:-}" ]; then
   KAFKA_JMX_OPTS=${KAFKA_JMX_OPTS:-"-Dcom.sun.management.jmxremote=true -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.ssl=false"}
@@ -74,14 +57,47 @@ if [ -n "${KAFKA_DEBUG:-}" ]; then
   KAFKA_OPTS="$debug ${KAFKA_OPTS:-}"
 fi
 
-# The variables hold several options each, so they are split at blanks on purpose.
-# shellcheck disable=SC2086,SC2154
-set -- "$jdk/bin/java" $heap $performance ${KAFKA_GC_LOG_OPTS:-} ${KAFKA_JMX_OPTS:-} "${jvm[@]}" \
-  -Dkafka.logs.dir="$LOG_DIR" ${KAFKA_LOG4J_OPTS:-} -cp "$class_path" ${KAFKA_OPTS:-} "$@"
+# The variables hold several options each, so they are split at spaces on purpose.
+# shellcheck disable=SC2086
+odradek_user_options ${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_GC_LOG_OPTS:-} ${KAFKA_JMX_OPTS:-} \
+  ${KAFKA_LOG4J_OPTS:-} ${KAFKA_OPTS:-} "${@:1:leading_options}"
+shift "$leading_options"
 
-if [ "$daemon" = true ]; then
-  # What nohup does, which not every machine has.
-  { trap '' HUP; exec "$@"; } >"$out" 2>&1 </dev/null &
-else
-  exec "$@"
+# Each sets class_path, and the default options: heap, performance and the array jvm.
+if [ $program = node ]; then . "$base_dir/bin/odradek-node.sh"; else . "$base_dir/bin/odradek-tool.sh"; fi
+# The user's jars come last: plug-ins and agents in libs/ of a package, then CLASSPATH. A Connect worker loads the file
+# connectors from its plugin.path.
+for jar in "$base_dir"/libs/*.jar; do
+  case $jar in */connect-file-* | */libs/\*.jar) ;; *) class_path+=:$jar ;; esac
+done
+class_path+=${CLASSPATH:+:$CLASSPATH}
+LOG_DIR=${LOG_DIR:-$base_dir/logs}
+
+if [ -n "${log_gc:-}" ]; then
+  # Quoted for the JVM, to which a colon would end the name.
+  jvm+=("-Xlog:gc*:file=\"$LOG_DIR/$name-gc.log\":time,tags:filecount=10,filesize=100M")
 fi
+out=/dev/null
+[ "$daemon" = true ] && out=$LOG_DIR/$name.out
+if [ "$daemon" = true ] || [ -n "${log_gc:-}" ]; then
+  if ! { mkdir -p "$LOG_DIR" && : >>"$out"; } 2>/dev/null; then
+    echo "The log can not be written to $LOG_DIR: set LOG_DIR to a folder in which $name may write"
+    exit 1
+  fi
+fi
+marker=
+if [ "$daemon" = true ] && [ "$main_class" = kafka.Kafka ] && [ -w "$LOG_DIR" ]; then
+  marker=$LOG_DIR/.$name.$$.starting
+  jvm+=("-Dodradek.start.marker=$marker")
+fi
+
+# As in Kafka, each of these variables replaces its defaults as a whole. The default sizes only make sense together.
+if [ -n "${KAFKA_HEAP_OPTS:-}" ] || odradek_user_sets heap; then heap=; fi
+[ -z "${KAFKA_JVM_PERFORMANCE_OPTS:-}" ] || performance=
+# shellcheck disable=SC2086
+odradek_default_options $heap $performance "${jvm[@]}" -Dkafka.logs.dir="$LOG_DIR"
+set -- "$jdk/bin/java" "${default_options[@]}" -cp "$class_path" "${user_options[@]}" "$@"
+
+[ "$daemon" = true ] || exec "$@"
+. "$base_dir/bin/odradek-daemon.sh"
+odradek_daemon "$out" "$marker" "$@"

@@ -19,9 +19,6 @@ done
 . "${script%/*}/odradek-common.sh"
 base_dir=$(odradek_home "$script")
 
-# SerialGC gives memory back and needs one thread; the page cache is what a broker wants the memory for. All of the
-# young generation is resident sooner or later, so it begins small; it grows with the heap.
-export KAFKA_HEAP_OPTS=${KAFKA_HEAP_OPTS:-"-Xms64m -Xmx512m -XX:NewSize=12m -XX:MaxDirectMemorySize=512m"}
 EXTRA_ARGS=${EXTRA_ARGS-"-name kafkaServer"}
 
 case ${1:-} in

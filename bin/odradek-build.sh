@@ -45,11 +45,21 @@ odradek_open_lock() {
   { mkdir -p "$build_folder" && exec 8>"$build_folder/build.lock"; } 2>/dev/null
 }
 
+# The build selects its own collector. Other options in these variables, such as a proxy, may be needed for downloads.
+odradek_unselect_collector() {
+  local variable collector
+  for variable in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+    for collector in G1 Parallel Z Shenandoah Epsilon; do
+      [ -z "${!variable:-}" ] || export "$variable=${!variable//-XX:+Use${collector}GC/}"
+    done
+  done
+}
+
 # Runs Maven with its log in a file; on a terminal, with the modules as they are built.
 odradek_maven() {
   local home=$1 jdk=$2 log=$3 pid line seen=''
   shift 3
-  (cd "$home" && JAVA_HOME=$jdk MAVEN_OPTS=${MAVEN_OPTS:-"-XX:+UseSerialGC -XX:TieredStopAtLevel=1"} \
+  (cd "$home" && odradek_unselect_collector && JAVA_HOME=$jdk MAVEN_OPTS=${MAVEN_OPTS:-"-XX:+UseSerialGC -XX:TieredStopAtLevel=1"} \
     exec mvn -B -ntp -T2 -Pwithout-checks -Dmaven.test.skip=true "$@") >"$log" 2>&1 8>&- &
   pid=$!
   trap 'kill "$pid" 2>/dev/null; exit 130' INT TERM
@@ -151,7 +161,7 @@ odradek_train() {
   # Under the options that a node gets when its user sets none, since the cache holds for those. The run ends by itself.
   if (
     unset KAFKA_HEAP_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_JMX_OPTS JMX_PORT KAFKA_LOG4J_OPTS KAFKA_OPTS \
-      CLASSPATH KAFKA_DEBUG
+      CLASSPATH KAFKA_DEBUG JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
     LOG_DIR=$dir exec "$home/bin/kafka-run-class.sh" ${options[@]+"${options[@]}"} \
       dev.odradek.broker.training.TrainingRun "$dir/data" "$@"
   ) >"$dir/log" 2>&1 8>&- && [ -s "$cache.new" ]; then

@@ -28,7 +28,7 @@ nodes="1 2 3"
 port=${ODRADEK_CLUSTER_PORT:-9091}
 patience_s=120
 # Three share the machine.
-export KAFKA_HEAP_OPTS=${KAFKA_HEAP_OPTS:-"-Xms64m -Xmx384m -XX:NewSize=12m -XX:MaxDirectMemorySize=384m"}
+export ODRADEK_DEFAULT_HEAP="-Xms64m -Xmx384m -XX:NewSize=12m -XX:MaxDirectMemorySize=384m"
 
 command=start
 case ${1:-} in

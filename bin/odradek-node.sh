@@ -43,5 +43,12 @@ if [ -z "${KAFKA_LOG4J_OPTS:-}" ] && [ -r "$base_dir/config/log4j2.yaml" ]; then
   jvm+=("-Dlog4j2.configurationFile=$address")
 fi
 
-heap="-XX:+UseCompactObjectHeaders ${KAFKA_HEAP_OPTS:--Xmx256m}"
-performance=${KAFKA_JVM_PERFORMANCE_OPTS:-"-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true"}
+jvm+=(-XX:+UseCompactObjectHeaders)
+# The serial collector returns memory and needs one thread; a broker wants the memory for the page cache. The whole young
+# generation becomes resident sooner or later, so it starts small and grows with the heap. The container image and
+# odradek-cluster.sh pass smaller defaults.
+heap=-Xmx256m
+if [ "$main_class" = kafka.Kafka ]; then
+  heap=${ODRADEK_DEFAULT_HEAP:-"-Xms64m -Xmx512m -XX:NewSize=12m -XX:MaxDirectMemorySize=512m"}
+fi
+performance="-XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -Djava.awt.headless=true"

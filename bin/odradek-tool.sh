@@ -13,26 +13,24 @@ for jar in "$tools_folder"/odradek-tools-*.jar "$tools_folder"/lib/*.jar; do cla
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 odradek_use_cache "$tools_folder/tools.aot" "$jdk"
 
-case $class in
+case $main_class in
   org.apache.kafka.connect.*)
     for jar in "$tools_folder"/connect/*.jar; do class_path+=:$jar; done
     logging=connect-log4j2.yaml
-    heap=${KAFKA_HEAP_OPTS:-"-Xms256m -Xmx2g"}
-    performance=${KAFKA_JVM_PERFORMANCE_OPTS:-"-Djava.awt.headless=true"}
+    heap="-Xms256m -Xmx2g"
+    performance=-Djava.awt.headless=true
     [ -n "${LOG_DIR:-}" ] || { odradek_folder "$base_dir" logs; LOG_DIR=$folder; }
     ;;
   *)
-    case $class in
+    case $main_class in
       *.ConnectPluginPath | org.apache.kafka.trogdor.*) for jar in "$tools_folder"/connect/*.jar; do class_path+=:$jar; done ;;
     esac
     logging=tools-log4j2.yaml
-    # The ports, agents and logs in the environment are those of a node.
-    odradek_leave_node_alone
-    heap=${KAFKA_HEAP_OPTS:--Xmx512m}
+    heap=-Xmx512m
     # Only those that move or read many records run long enough for the second compiler.
     quick=-XX:TieredStopAtLevel=1
-    case $class in *.Console* | *Perf* | *.Verifiable* | *.EndToEndLatency | *.DumpLogSegments | *.ReplicaVerificationTool) quick= ;; esac
-    performance=${KAFKA_JVM_PERFORMANCE_OPTS:-"-XX:+UseSerialGC $quick -Djava.awt.headless=true"}
+    case $main_class in *.Console* | *Perf* | *.Verifiable* | *.EndToEndLatency | *.DumpLogSegments | *.ReplicaVerificationTool) quick= ;; esac
+    performance="-XX:+UseSerialGC $quick -Djava.awt.headless=true"
     ;;
 esac
 

@@ -27,6 +27,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -58,6 +59,9 @@ public final class Main {
 
     /// Folder with `bin/`; the start script says it.
     private static final String HOME_PROPERTY = "odradek.home";
+
+    /// A file on whose deletion the start script waits; see `bin/odradek-daemon.sh`.
+    private static final String START_MARKER_PROPERTY = "odradek.start.marker";
 
     private Main() {}
 
@@ -164,6 +168,7 @@ public final class Main {
         logWarnings.forEach(log::warn);
         config.startWarnings().forEach(log::warn);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
+        releaseStartScript();
         await(server.start());
         log.info("Kafka Server started");
         log.info(
@@ -173,6 +178,23 @@ public final class Main {
                 clock.wallMs() - ManagementFactory.getRuntimeMXBean().getStartTime(),
                 tryThis(config, server.clientAddress()),
                 consoleLink(config));
+    }
+
+    /// Lets `kafka-server-start.sh -daemon` return: the node holds its directories and ports. The
+    /// script must not wait for more, because the rest of the quorum may be started after it.
+    private static void releaseStartScript() {
+        String marker = System.getProperty(START_MARKER_PROPERTY);
+        if (marker == null) {
+            return;
+        }
+        try {
+            Files.deleteIfExists(Path.of(marker));
+        } catch (IOException e) {
+            log.warn(
+                    "Failed to delete {}; the start script returns later: {}",
+                    marker,
+                    e.toString());
+        }
     }
 
     private static void await(CompletableFuture<Void> started) {
