@@ -26,6 +26,9 @@ public final class MessageReader {
     /// Estimated bytes of objects that any frame may cause.
     public static final int BUDGET_FLOOR_BYTES = 256 * 1024;
 
+    /// Entries that one array may have; Kafka's limit.
+    public static final int LIST_LENGTH_MAX = 1_000_000;
+
     /// Tagged fields unknown to this release that one struct may carry.
     public static final int UNKNOWN_TAGS_MAX = 128;
 
@@ -214,6 +217,10 @@ public final class MessageReader {
         }
         if (length < 0 || length > remaining() / elementBytesMin) {
             throw lie(at, "list", length);
+        }
+        if (length > LIST_LENGTH_MAX) {
+            throw new MalformedMessageException(
+                    at, "array of " + length + " entries exceeds the limit of " + LIST_LENGTH_MAX);
         }
         charge(2L * OBJECT_BYTES + (long) length * (REFERENCE_BYTES + elementObjectBytes));
         return length;
