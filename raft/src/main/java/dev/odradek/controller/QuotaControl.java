@@ -186,7 +186,10 @@ public final class QuotaControl {
         if (max == null) {
             return invalid("Invalid configuration key " + key);
         }
-        if (!(value > 0)) {
+        if (!Double.isFinite(value)) {
+            return invalid("Quota " + key + " must be a finite number");
+        }
+        if (value <= 0) {
             return invalid("Quota " + key + " must be greater than 0");
         }
         if (!max.isNaN()) {

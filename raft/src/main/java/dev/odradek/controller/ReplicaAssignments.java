@@ -1,10 +1,11 @@
 package dev.odradek.controller;
 
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// Checks replica lists that a person gave. Source: Kafka 4.3.1
+/// Checks replica lists that a person gave. Source: Kafka 4.3.2
 /// ReplicationControlManager.validateManualPartitionAssignment.
 final class ReplicaAssignments {
     private ReplicaAssignments() {}
@@ -16,11 +17,18 @@ final class ReplicaAssignments {
         }
         Integer previous = null;
         for (Integer broker : replicas.stream().sorted().toList()) {
-            if (!image.brokers().containsKey(broker)) {
+            BrokerRegistration registration = image.broker(broker);
+            if (registration == null) {
                 return fault(
                         "The manual partition assignment includes broker "
                                 + broker
                                 + ", but no such broker is registered.");
+            }
+            if (!registration.hasUncordonedDirectory()) {
+                return fault(
+                        "The manual partition assignment includes broker "
+                                + broker
+                                + ", but all its log directories are cordoned.");
             }
             if (broker.equals(previous)) {
                 return fault(

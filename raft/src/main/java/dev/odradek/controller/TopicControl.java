@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /// Decides on the life of topics: creation, growth, deletion. Source: Kafka 4.3.1
 /// ReplicationControlManager and ControllerApis.
 final class TopicControl {
-    /// More partitions than this in one CreateTopics request are refused.
+    /// Most partitions that one CreateTopics or CreatePartitions request may create.
     private static final int PARTITIONS_PER_REQUEST_MAX = 10_000;
 
     // From these versions on clients can be told that their quota is used up. Source: KIP-599.
@@ -374,6 +374,14 @@ final class TopicControl {
         var records = new ArrayList<VersionedRecord>();
         var duplicates =
                 duplicates(request.topics().stream().map(CreatePartitionsTopic::name).toList());
+        if (additionalPartitions(view, request, duplicates) > PARTITIONS_PER_REQUEST_MAX) {
+            var error =
+                    new ApiError(
+                            ErrorCode.POLICY_VIOLATION,
+                            "Excessively large number of additional partitions per request.");
+            request.topics().forEach(topic -> response.results().add(result(topic.name(), error)));
+            return Decision.answer(response);
+        }
         for (var name : duplicates) {
             response.results()
                     .add(
@@ -392,6 +400,19 @@ final class TopicControl {
         return request.validateOnly()
                 ? Decision.answer(response)
                 : Decision.atomic(records, response);
+    }
+
+    /// Counts the partitions that the request would add to existing topics.
+    private static long additionalPartitions(
+            ClusterView view, CreatePartitionsRequest request, Collection<String> skipped) {
+        long count = 0;
+        for (var wanted : request.topics()) {
+            TopicImage topic = view.image().topics().topic(wanted.name());
+            if (topic != null && !skipped.contains(wanted.name())) {
+                count += Math.max(0, (long) wanted.count() - topic.partitions().size());
+            }
+        }
+        return count;
     }
 
     private static CreatePartitionsResponse.CreatePartitionsTopicResult result(
@@ -428,11 +449,6 @@ final class TopicControl {
                             + " would not be an increase.");
         }
         int additional = request.count() - count;
-        if (additional > PARTITIONS_PER_REQUEST_MAX) {
-            return new ApiError(
-                    ErrorCode.POLICY_VIOLATION,
-                    "Excessively large number of partitions per request.");
-        }
         var assignments = request.assignments();
         if (assignments != null && assignments.size() != additional) {
             return new ApiError(

@@ -57,6 +57,17 @@ class QuotaControlTest {
     }
 
     @Test
+    void rejectsQuotasThatAreNotFinite() {
+        for (String key : List.of("request_percentage", "controller_mutation_rate")) {
+            assertThat(alter(set(of("user", "u"), key, Double.POSITIVE_INFINITY)))
+                    .isEqualTo(INVALID);
+            assertThat(alter(set(of("user", "u"), key, Double.NaN))).isEqualTo(INVALID);
+        }
+
+        assertThat(quotas("user", "u")).isNull();
+    }
+
+    @Test
     void quotasAreSetChangedAndRemoved() {
         var both = set(of("user", "ann"), "producer_byte_rate", 1000);
         assertThat(alter(set(both, "request_percentage", 12.5))).isZero();

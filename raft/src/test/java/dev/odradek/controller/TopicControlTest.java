@@ -11,6 +11,8 @@ import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterPartitionRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsAssignment;
+import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;
@@ -59,6 +61,45 @@ class TopicControlTest {
                                                 p.replicas().stream()
                                                         .map(TestCluster::directory)
                                                         .toList()));
+    }
+
+    private List<Short> addPartitions(CreatePartitionsTopic... topics) {
+        var request = new CreatePartitionsRequest().validateOnly(true).topics(List.of(topics));
+        return cluster.ask(Apis.CREATE_PARTITIONS, request).results().stream()
+                .map(result -> result.errorCode())
+                .toList();
+    }
+
+    private static CreatePartitionsTopic growth(String name, int count) {
+        return new CreatePartitionsTopic().name(name).count(count).assignments(null);
+    }
+
+    @Test
+    void limitsNewPartitionsAcrossAllTopicsOfARequest() {
+        cluster.create("a", 1, 1);
+        cluster.create("b", 1, 1);
+
+        assertThat(addPartitions(growth("a", 5_001), growth("b", 5_001), growth("absent", 50_000)))
+                .containsExactly((short) 0, (short) 0, code(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+        assertThat(addPartitions(growth("a", 5_001), growth("b", 5_002)))
+                .containsExactly(
+                        code(ErrorCode.POLICY_VIOLATION), code(ErrorCode.POLICY_VIOLATION));
+    }
+
+    @Test
+    void rejectsManualAssignmentToFullyCordonedBroker() {
+        short invalid = code(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+        create(assigned("t", assignment(0, 1)));
+        cluster.beat(2, beat -> beat.cordonedLogDirs(List.of(TestCluster.directory(2))));
+        var onCordoned = new CreatePartitionsAssignment().brokerIds(List.of(2));
+
+        assertThat(create(assigned("new", assignment(0, 1, 2)))).isEqualTo(invalid);
+        assertThat(addPartitions(growth("t", 2).assignments(List.of(onCordoned))))
+                .containsExactly(invalid);
+        assertThat(cluster.reassign("t", List.of(2))).isEqualTo(invalid);
+
+        cluster.beat(2, beat -> beat.cordonedLogDirs(List.of()));
+        assertThat(cluster.reassign("t", List.of(2))).isZero();
     }
 
     @Test
