@@ -3,6 +3,7 @@ package dev.odradek.broker.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,8 +67,9 @@ final class ConfigProviders {
                 Path file = directory.resolve(key);
                 // Not a path, which could lead out of what is allowed.
                 boolean isName = key.equals(String.valueOf(file.getFileName()));
-                if (isName && Files.isRegularFile(file)) {
-                    found.put(key, content(file));
+                Path target = isName ? within(allowed, file) : null;
+                if (target != null && Files.isRegularFile(target)) {
+                    found.put(key, content(target));
                 }
             }
             return found;
@@ -156,17 +158,17 @@ final class ConfigProviders {
         }
     }
 
-    /// Empty allows every path.
+    /// Parses `allowed.paths` and resolves its symbolic links. An empty list allows every path.
     private static List<Path> paths(String setting, Map<String, String> values) {
-        List<Path> paths =
-                SettingType.parseList(values.getOrDefault(setting, "").trim()).stream()
-                        .map(text -> LocalPath.of(text, "configuration " + setting).normalize())
-                        .toList();
-        for (Path path : paths) {
-            if (!path.isAbsolute() || !Files.exists(path)) {
+        List<Path> paths = new ArrayList<>();
+        for (String text : SettingType.parseList(values.getOrDefault(setting, "").trim())) {
+            Path path = LocalPath.of(text, "configuration " + setting).normalize();
+            Path real = path.isAbsolute() ? realPath(path) : null;
+            if (real == null) {
                 throw InvalidSettingException.of(
                         setting, path.toString(), "must be absolute paths that exist");
             }
+            paths.add(real);
         }
         return paths;
     }
@@ -209,11 +211,26 @@ final class ConfigProviders {
     }
 
     private static @Nullable Path within(List<Path> allowed, String path) {
-        if (path.isEmpty()) {
+        return path.isEmpty() ? null : within(allowed, LocalPath.of(path, "a variable's path"));
+    }
+
+    /// Returns the path to read, or null if it is outside `allowed` once symbolic links are
+    /// resolved.
+    private static @Nullable Path within(List<Path> allowed, Path path) {
+        if (allowed.isEmpty()) {
+            return path;
+        }
+        Path real = realPath(path);
+        return real != null && allowed.stream().anyMatch(real::startsWith) ? real : null;
+    }
+
+    /// Returns null if the path does not exist or cannot be resolved.
+    private static @Nullable Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException _) {
             return null;
         }
-        Path normal = LocalPath.of(path, "a variable's path").normalize();
-        return allowed.isEmpty() || allowed.stream().anyMatch(normal::startsWith) ? normal : null;
     }
 
     private static String content(Path file) {

@@ -300,6 +300,40 @@ class StartTest {
     }
 
     @Test
+    void allowedPathsAreComparedAfterResolvingSymbolicLinks() throws IOException {
+        Path allowed = Files.createDirectory(dir.resolve("allowed"));
+        Path outside = Files.createDirectory(dir.resolve("outside"));
+        Path alias = Files.createSymbolicLink(dir.resolve("alias"), allowed);
+        Path inside = Files.writeString(allowed.resolve("public"), "k=public");
+        Path secret = Files.writeString(outside.resolve("secret"), "k=secret");
+        Files.createSymbolicLink(allowed.resolve("to-public"), inside);
+        Files.createSymbolicLink(allowed.resolve("to-secret"), secret);
+        Files.createSymbolicLink(allowed.resolve("to-outside"), outside);
+        Path file =
+                Files.writeString(
+                        dir.resolve("p"),
+                        String.join(
+                                "\n",
+                                "config.providers=d,f",
+                                "config.providers.d.class="
+                                        + DirectoryConfigProvider.class.getName(),
+                                "config.providers.f.class=" + FileConfigProvider.class.getName(),
+                                "config.providers.d.param.allowed.paths=" + alias,
+                                "config.providers.f.param.allowed.paths=" + alias,
+                                "file=${f:" + allowed + "/to-public:k}",
+                                "key=${d:" + alias + ":to-public}",
+                                "file.outside=${f:" + alias + "/to-secret:k}",
+                                "key.outside=${d:" + alias + ":to-secret}",
+                                "directory.outside=${d:" + alias + "/to-outside:secret}"));
+
+        Map<String, String> values = read(file, List.of(), Map.of());
+
+        assertThat(values).containsEntry("file", "public").containsEntry("key", "k=public");
+        assertThat(List.of("file.outside", "key.outside", "directory.outside"))
+                .allSatisfy(name -> assertThat(values.get(name)).startsWith("${"));
+    }
+
+    @Test
     void aProviderThatIsNotThereRefusesTheStart() throws IOException {
         Path file =
                 Files.writeString(
