@@ -13,8 +13,9 @@ final class LegacyTimestamps {
     private LegacyTimestamps() {}
 
     static @Nullable TimestampOffset firstIn(
-            RecordBatchView batch, long startOffset, long timestampMs) {
-        for (LegacyRecord record : LegacyBatches.records(batch, DECOMPRESSED_BYTES_MAX)) {
+            RecordBatchView batch, long startOffset, long timestampMs, int recordBytesMax) {
+        for (LegacyRecord record :
+                LegacyBatches.records(batch, DECOMPRESSED_BYTES_MAX, recordBytesMax)) {
             if (record.timestampMs() >= timestampMs && record.offset() >= startOffset) {
                 return new TimestampOffset(record.timestampMs(), record.offset(), -1);
             }

@@ -52,7 +52,8 @@ final class LogCompaction implements CleanableLog {
                 now.retention().enabled(),
                 now.segments(),
                 DECOMPRESSED_FACTOR
-                        * ValidationRules.decompressedBytesMax(now.messages().bytesMax()));
+                        * ValidationRules.decompressedBytesMax(now.messages().bytesMax()),
+                now.messages().recordBytesMax());
     }
 
     @Override

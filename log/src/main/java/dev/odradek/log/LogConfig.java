@@ -53,6 +53,10 @@ public record LogConfig(
         return new LogConfig(segments, retention, compaction, other, messages, replicas);
     }
 
+    public LogConfig with(MessageConfig other) {
+        return new LogConfig(segments, retention, compaction, flush, other, replicas);
+    }
+
     public LogConfig with(ReplicaConfig other) {
         return new LogConfig(segments, retention, compaction, flush, messages, other);
     }

@@ -1,12 +1,14 @@
 package dev.odradek.log;
 
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.record.RecordCursor;
 import dev.odradek.wire.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /// What producers may send, and what becomes of it.
 ///
 /// @param bytesMax `max.message.bytes`
+/// @param recordBytesMax `max.decompressed.message.bytes`
 /// @param timestampType `message.timestamp.type`
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   them as the producer made them
 public record MessageConfig(
         int bytesMax,
+        int recordBytesMax,
         TimestampType timestampType,
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
@@ -22,6 +25,7 @@ public record MessageConfig(
     public static final MessageConfig DEFAULTS =
             new MessageConfig(
                     1024 * 1024 + 12,
+                    RecordCursor.RECORD_BYTES_MAX,
                     TimestampType.CREATE_TIME,
                     Long.MAX_VALUE,
                     60L * 60 * 1000,

@@ -391,6 +391,8 @@ public final class PartitionLog {
     ///
     /// @param timestampMs epoch ms, or one of [OffsetForTime]
     /// @return null when there is none
+    /// @throws dev.odradek.wire.record.OversizedRecordException when the search meets a record
+    ///   above `max.decompressed.message.bytes`
     public @Nullable TimestampOffset offsetForTimestamp(long timestampMs) {
         try {
             return timestamps.find(timestampMs);

@@ -159,12 +159,13 @@ final class TimestampLookup {
         return null;
     }
 
-    private static @Nullable TimestampOffset firstIn(
+    private @Nullable TimestampOffset firstIn(
             RecordBatchView batch, long startOffset, long timestampMs) {
+        int recordBytesMax = state.config.messages().recordBytesMax();
         if (batch.magic() != BatchLayout.MAGIC) {
-            return LegacyTimestamps.firstIn(batch, startOffset, timestampMs);
+            return LegacyTimestamps.firstIn(batch, startOffset, timestampMs, recordBytesMax);
         }
-        try (var cursor = new RecordCursor(DECOMPRESSED_BYTES_MAX)) {
+        try (var cursor = new RecordCursor(DECOMPRESSED_BYTES_MAX, recordBytesMax)) {
             cursor.openSkipping(batch);
             while (cursor.next()) {
                 if (cursor.timestamp() >= timestampMs && cursor.offset() >= startOffset) {

@@ -15,6 +15,7 @@ import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.node.TestNode;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.record.TimestampType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,6 +197,24 @@ final class CleanerTest {
         log.roll();
         clean(node);
         assertThat(log.segmentCount()).isEqualTo(3);
+    }
+
+    @Test
+    void recordAboveTheDecompressedLimitBlocksCompactionUntilTheLimitIsRaised() throws IOException {
+        String large = "b=" + "x".repeat(2_000);
+        append(log, batch().compressed(Compression.GZIP).pairs("a=1", large, "a=2"));
+        log.roll();
+        log.reconfigure(
+                COMPACT.with(
+                        new MessageConfig(1 << 20, 1_000, TimestampType.CREATE_TIME, 0, 0, null)));
+
+        clean(node);
+        assertThat(pairs(log)).containsExactly("a=1", large, "a=2");
+
+        log.reconfigure(COMPACT);
+        node.pass(3_600_000);
+        clean(node);
+        assertThat(pairs(log)).containsExactly(large, "a=2");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,14 @@ public final class NetworkSettings {
                     .high()
                     .doc(
                             "Largest record batch that is accepted, after compression; topics may override it.");
+
+    public static final Setting<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES =
+            TABLE.intOf("max.decompressed.message.bytes", RecordCursor.RECORD_BYTES_MAX)
+                    .between(1, RecordCursor.RECORD_BYTES_MAX)
+                    .in(Unit.BYTES)
+                    .clusterWide()
+                    .doc(
+                            "Largest decompressed record in a compressed batch; topics may override it.");
 
     public static final Setting<Integer> FETCH_MAX_BYTES =
             TABLE.intOf("fetch.max.bytes", 55 * 1024 * 1024)

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.wire.record.RecordCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,14 @@ public final class TopicSettings {
                     .orFrom("log.cleaner.max.compaction.lag.ms")
                     .whenUnreadable(Long.MAX_VALUE)
                     .doc("A record stays uncompacted for at most this long.");
+
+    public static final Setting<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES =
+            TABLE.intOf("max.decompressed.message.bytes", RecordCursor.RECORD_BYTES_MAX)
+                    .between(1, RecordCursor.RECORD_BYTES_MAX)
+                    .in(Unit.BYTES)
+                    .orFrom("max.decompressed.message.bytes")
+                    .doc(
+                            "Largest decompressed record in a compressed batch; a larger one is rejected, and fails compaction and offset look-ups by time.");
 
     public static final Setting<Integer> MAX_MESSAGE_BYTES =
             TABLE.intOf("max.message.bytes", 1_048_588)

@@ -50,6 +50,7 @@ public final class TopicLogs {
                         topic.get(TopicSettings.FLUSH_MESSAGES), topic.get(TopicSettings.FLUSH_MS)),
                 new MessageConfig(
                         topic.get(TopicSettings.MAX_MESSAGE_BYTES),
+                        topic.get(TopicSettings.MAX_DECOMPRESSED_MESSAGE_BYTES),
                         topic.get(TopicSettings.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime")
                                 ? TimestampType.LOG_APPEND_TIME
                                 : TimestampType.CREATE_TIME,

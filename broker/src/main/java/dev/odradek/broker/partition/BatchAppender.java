@@ -198,6 +198,7 @@ public final class BatchAppender {
                 config.compaction().enabled(),
                 messages.codec(),
                 ValidationRules.decompressedBytesMax(messages.bytesMax()),
+                messages.recordBytesMax(),
                 recordsChecked.getAsBoolean(),
                 zstdAllowed);
     }

@@ -5,6 +5,7 @@ import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.segment.TimestampOffset;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.record.OversizedRecordException;
 import org.jspecify.annotations.Nullable;
 
 /// The offset that belongs to a timestamp, as clients ask with ListOffsets. The special timestamps
@@ -65,6 +66,8 @@ public sealed interface OffsetQuery {
             return found(found, timestamp, bound);
         } catch (LogFailureException e) {
             return new Failed(ErrorCode.KAFKA_STORAGE_ERROR);
+        } catch (OversizedRecordException e) {
+            return new Failed(ErrorCode.INVALID_RECORD);
         }
     }
 

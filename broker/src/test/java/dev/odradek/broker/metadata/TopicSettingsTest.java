@@ -11,15 +11,18 @@ import dev.odradek.broker.config.Standing;
 import dev.odradek.broker.config.Synonym;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogSlice;
+import dev.odradek.log.OffsetForTime;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
+import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.record.RecordBatchBuilder;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
@@ -167,6 +170,24 @@ class TopicSettingsTest {
                         false),
                 changes("index.interval.bytes", "0", TopicSettingsTest::indexEntries, 0L, 4L),
                 changes("internal.segment.bytes", "100", threeSmall, 1, 3),
+                changes(
+                        "max.decompressed.message.bytes",
+                        "1000",
+                        (test, at, change) -> test.taken(at, change, gzipped(2 * KIBIBYTE)),
+                        "taken",
+                        "INVALID_RECORD"),
+                changes(
+                        "max.decompressed.message.bytes",
+                        "1000",
+                        (test, at, change) -> test.lookUp(at, change, 500),
+                        "offset 0",
+                        "INVALID_RECORD"),
+                changes(
+                        "max.decompressed.message.bytes",
+                        "1000",
+                        (test, at, change) -> test.lookUp(at, change, OffsetForTime.MAX_TIMESTAMP),
+                        "offset 0",
+                        "INVALID_RECORD"),
                 changes("max.message.bytes", "1000", big, "taken", "MESSAGE_TOO_LARGE"),
                 changes(
                         "message.timestamp.after.max.ms",
@@ -330,6 +351,25 @@ class TopicSettingsTest {
             builder.finish();
         }
         return target;
+    }
+
+    private static ByteBuf gzipped(int valueBytes) {
+        ByteBuf target = Unpooled.buffer();
+        try (var builder = new RecordBatchBuilder(target, Codec.of(Compression.GZIP))) {
+            builder.append(500, null, new byte[valueBytes]);
+            builder.finish();
+        }
+        return target;
+    }
+
+    /// Looks up an offset by time in a log whose only record is large and compressed.
+    private String lookUp(Partition partition, Runnable change, long timestamp) {
+        take(partition, gzipped(2 * KIBIBYTE));
+        change.run();
+        return switch (OffsetQuery.answer(partition, timestamp, new ListOffsetsRequest())) {
+            case OffsetQuery.Found found -> "offset " + found.offset();
+            case OffsetQuery.Failed failed -> failed.error().name();
+        };
     }
 
     private String take(Partition partition, ByteBuf batch) {

@@ -40,7 +40,7 @@ final class BatchFilter implements AutoCloseable {
     private final long roundEndOffset;
     private final long nowMs;
     private final long newHorizonMs;
-    private final long decompressedBytesMax;
+    private final CleanRules rules;
     private final Map<Long, LastBatch> lastBatches;
     private boolean legacyTombstonesKept;
 
@@ -69,8 +69,8 @@ final class BatchFilter implements AutoCloseable {
         this.nowMs = plan.nowMs();
         long horizon = nowMs + plan.rules().compaction().deleteRetentionMs();
         this.newHorizonMs = horizon < 0 ? NO_HORIZON : horizon;
-        this.decompressedBytesMax = plan.rules().decompressedBytesMax();
-        this.cursor = new RecordCursor(decompressedBytesMax);
+        this.rules = plan.rules();
+        this.cursor = new RecordCursor(rules.decompressedBytesMax(), rules.recordBytesMax());
     }
 
     /// Whether tombstones of magic 0 and 1, which know no delete horizon, stay for now.
@@ -170,7 +170,8 @@ final class BatchFilter implements AutoCloseable {
     }
 
     private void filterLegacy(RecordBatchView batch, ByteBuf target) {
-        List<LegacyRecord> records = LegacyBatches.records(batch, decompressedBytesMax);
+        List<LegacyRecord> records =
+                LegacyBatches.records(batch, rules.decompressedBytesMax(), rules.recordBytesMax());
         recordsRead = records.size();
         var survivors = new ArrayList<LegacyRecord>();
         for (LegacyRecord record : records) {

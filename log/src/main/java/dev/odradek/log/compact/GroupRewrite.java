@@ -5,6 +5,7 @@ import dev.odradek.log.segment.Segment;
 import dev.odradek.wire.compress.DecompressionLimitException;
 import dev.odradek.wire.compress.MalformedCompressionException;
 import dev.odradek.wire.record.MalformedBatchException;
+import dev.odradek.wire.record.OversizedRecordException;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -93,7 +94,8 @@ final class GroupRewrite implements AutoCloseable {
             filter.filter(batch, output);
         } catch (MalformedBatchException
                 | MalformedCompressionException
-                | DecompressionLimitException e) {
+                | DecompressionLimitException
+                | OversizedRecordException e) {
             throw from.unreadable(e);
         }
         AbortedTransaction aborted = batch.isControl() ? transactions.keptAborted() : null;

@@ -7,6 +7,7 @@ import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.LegacyBatches;
 import dev.odradek.wire.record.LegacyRecord;
 import dev.odradek.wire.record.MalformedBatchException;
+import dev.odradek.wire.record.OversizedRecordException;
 import dev.odradek.wire.record.RecordBatchView;
 import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
@@ -42,7 +43,9 @@ final class KeyScan implements AutoCloseable {
         long from = plan.firstDirtyOffset();
         long until = plan.firstUncleanableOffset();
         this.dirty = plan.snapshot().between(from, until);
-        this.cursor = new RecordCursor(plan.rules().decompressedBytesMax());
+        this.cursor =
+                new RecordCursor(
+                        plan.rules().decompressedBytesMax(), plan.rules().recordBytesMax());
         transactions.expect(plan.snapshot().abortedIn(from, until));
     }
 
@@ -82,7 +85,8 @@ final class KeyScan implements AutoCloseable {
             done = !note(batch);
         } catch (MalformedBatchException
                 | MalformedCompressionException
-                | DecompressionLimitException e) {
+                | DecompressionLimitException
+                | OversizedRecordException e) {
             throw scan.unreadable(e);
         }
         if (!done && batch.lastOffset() >= plan.firstDirtyOffset()) {
@@ -128,7 +132,10 @@ final class KeyScan implements AutoCloseable {
 
     private boolean noteLegacyKeys(RecordBatchView batch) {
         for (LegacyRecord record :
-                LegacyBatches.records(batch, plan.rules().decompressedBytesMax())) {
+                LegacyBatches.records(
+                        batch,
+                        plan.rules().decompressedBytesMax(),
+                        plan.rules().recordBytesMax())) {
             ByteBuf key = record.key();
             if (key != null) {
                 hash.hash(key, key.readerIndex(), key.readableBytes());

@@ -98,6 +98,8 @@ public final class BatchValidator {
             return refusal != null ? refusal : checkRecords(records, rules, nowMs);
         } catch (MalformedBatchException | MalformedCompressionException e) {
             return invalid("the records are malformed: " + e.getMessage());
+        } catch (OversizedRecordException e) {
+            return rejected(ErrorCode.INVALID_RECORD, e.getMessage());
         } catch (DecompressionLimitException e) {
             return rejected(ErrorCode.MESSAGE_TOO_LARGE, e.getMessage());
         } finally {
@@ -224,10 +226,13 @@ public final class BatchValidator {
         return accepted(records, false, batch.sizeBytes());
     }
 
-    /// Whether the header alone does not tell enough: a compacted topic takes only keys, and a time
-    /// index needs the greatest timestamp.
+    /// Whether the header alone does not tell enough: a compacted topic takes only keys, a time
+    /// index needs the greatest timestamp, and a limit on compressed records needs their sizes.
     private boolean needsRecords(ValidationRules rules) {
-        return rules.recordsChecked() || rules.compacted() || batch.maxTimestamp() == NO_TIMESTAMP;
+        return rules.recordsChecked()
+                || rules.compacted()
+                || batch.maxTimestamp() == NO_TIMESTAMP
+                || (batch.isCompressed() && rules.recordBytesMax() < RecordCursor.RECORD_BYTES_MAX);
     }
 
     private void mendHeader(boolean logAppendTime) {
@@ -249,7 +254,7 @@ public final class BatchValidator {
         recordErrors = List.of();
         boolean createTime = rules.timestampType() == TimestampType.CREATE_TIME;
         long baseTimestamp = batch.baseTimestamp();
-        cursor.openSkipping(batch, rules.decompressedBytesMax());
+        cursor.openSkipping(batch, rules);
         for (int index = 0; cursor.next(); index++) {
             if (cursor.offsetDelta() != index) {
                 throw new MalformedBatchException(
@@ -320,7 +325,7 @@ public final class BatchValidator {
                 builder.logAppendTime(nowMs);
             }
             long baseTimestamp = batch.baseTimestamp();
-            cursor.open(batch, rules.decompressedBytesMax());
+            cursor.open(batch, rules);
             while (cursor.next()) {
                 long timestamp = logAppendTime ? nowMs : baseTimestamp + cursor.timestampDelta();
                 builder.append(cursor, cursor.offset(), timestamp);

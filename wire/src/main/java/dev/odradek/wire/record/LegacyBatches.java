@@ -43,11 +43,19 @@ public final class LegacyBatches {
     /// @throws dev.odradek.wire.compress.DecompressionLimitException when it holds more than the
     ///   bound
     public static List<LegacyRecord> records(RecordBatchView batch, long decompressedBytesMax) {
+        return records(batch, decompressedBytesMax, Integer.MAX_VALUE);
+    }
+
+    /// As [#records(RecordBatchView, long)], with a limit on each message of a compressed batch.
+    ///
+    /// @throws OversizedRecordException when one is larger than `recordBytesMax`
+    public static List<LegacyRecord> records(
+            RecordBatchView batch, long decompressedBytesMax, int recordBytesMax) {
         if (!batch.isCompressed()) {
             return List.of(
                     message(batch.buffer(), batch.at(), batch.endAt(), batch.maxTimestamp(), 0));
         }
-        return innerRecords(batch, decompressedBytesMax);
+        return innerRecords(batch, decompressedBytesMax, recordBytesMax);
     }
 
     /// Offset of the first record, for which a compressed batch has to be decompressed; errors as
@@ -88,7 +96,8 @@ public final class LegacyBatches {
         }
     }
 
-    private static List<LegacyRecord> innerRecords(RecordBatchView batch, long bytesMax) {
+    private static List<LegacyRecord> innerRecords(
+            RecordBatchView batch, long bytesMax, int recordBytesMax) {
         Compression compression = batch.compression();
         if (compression == Compression.ZSTD) {
             throw new MalformedBatchException(batch.at(), "zstd in magic " + batch.magic());
@@ -106,6 +115,9 @@ public final class LegacyBatches {
             int sizeBytes = innerSizeBytes(inner, at);
             if (sizeBytes > inner.writerIndex() - at) {
                 break;
+            }
+            if (sizeBytes - PREFIX_BYTES > recordBytesMax) {
+                throw new OversizedRecordException(sizeBytes - PREFIX_BYTES, recordBytesMax);
             }
             starts.add(at);
             at += sizeBytes;

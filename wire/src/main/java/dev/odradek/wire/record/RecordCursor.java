@@ -31,12 +31,17 @@ import org.jspecify.annotations.Nullable;
 /// is valid until the next call of [#next()]. Where it is not, the window is the batch's own
 /// buffer. Every length is checked against what is really there.
 public final class RecordCursor implements AutoCloseable {
+    /// Size of the largest record that fits into an array; the default of
+    /// `max.decompressed.message.bytes`.
+    public static final int RECORD_BYTES_MAX = Integer.MAX_VALUE - 8;
+
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int KEPT_WINDOW_BYTES = 1024 * 1024;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final long decompressedBytesMax;
+    private final int decompressedRecordBytesMax;
 
     private byte[] chunk = new byte[0];
     private ByteBuf chunkView = Unpooled.EMPTY_BUFFER;
@@ -53,6 +58,7 @@ public final class RecordCursor implements AutoCloseable {
     private boolean valuesKept;
 
     private long bytesMax;
+    private int recordBytesMax;
     private long baseOffset;
     private long baseTimestamp;
     private long appendTimestamp;
@@ -83,7 +89,15 @@ public final class RecordCursor implements AutoCloseable {
 
     /// @param decompressedBytesMax the most that the records of one batch may decompress to
     public RecordCursor(long decompressedBytesMax) {
+        this(decompressedBytesMax, Integer.MAX_VALUE);
+    }
+
+    /// @param decompressedBytesMax the most that the records of one batch may decompress to
+    /// @param decompressedRecordBytesMax size of the largest record in a compressed batch, without
+    ///   its length field
+    public RecordCursor(long decompressedBytesMax, int decompressedRecordBytesMax) {
         this.decompressedBytesMax = decompressedBytesMax;
+        this.decompressedRecordBytesMax = decompressedRecordBytesMax;
     }
 
     /// Starts on a batch, before its first record. The batch's bytes must stay until the cursor is
@@ -94,11 +108,11 @@ public final class RecordCursor implements AutoCloseable {
     /// @throws dev.odradek.wire.compress.MalformedCompressionException when the compressed stream
     ///   begins wrongly
     public RecordCursor open(RecordBatchView batch) {
-        return open(batch, decompressedBytesMax);
+        return open(batch, decompressedBytesMax, decompressedRecordBytesMax, true);
     }
 
-    RecordCursor open(RecordBatchView batch, long bytesMax) {
-        return open(batch, bytesMax, true);
+    RecordCursor open(RecordBatchView batch, ValidationRules rules) {
+        return open(batch, rules.decompressedBytesMax(), rules.recordBytesMax(), true);
     }
 
     /// As [#open(RecordBatchView)], but for looking at numbers only: keys, values and headers are
@@ -106,14 +120,15 @@ public final class RecordCursor implements AutoCloseable {
     /// whatever the records' size. [#buffer()], [#key()], [#value()] and the headers must not be
     /// asked for.
     public RecordCursor openSkipping(RecordBatchView batch) {
-        return openSkipping(batch, decompressedBytesMax);
+        return open(batch, decompressedBytesMax, decompressedRecordBytesMax, false);
     }
 
-    RecordCursor openSkipping(RecordBatchView batch, long bytesMax) {
-        return open(batch, bytesMax, false);
+    RecordCursor openSkipping(RecordBatchView batch, ValidationRules rules) {
+        return open(batch, rules.decompressedBytesMax(), rules.recordBytesMax(), false);
     }
 
-    private RecordCursor open(RecordBatchView batch, long bytesMax, boolean valuesKept) {
+    private RecordCursor open(
+            RecordBatchView batch, long bytesMax, int recordBytesMax, boolean valuesKept) {
         close();
         if (batch.magic() != BatchLayout.MAGIC) {
             throw new MalformedBatchException(
@@ -121,6 +136,7 @@ public final class RecordCursor implements AutoCloseable {
         }
         this.valuesKept = valuesKept;
         this.bytesMax = bytesMax;
+        this.recordBytesMax = batch.isCompressed() ? recordBytesMax : Integer.MAX_VALUE;
         baseOffset = batch.baseOffset();
         baseTimestamp = batch.baseTimestamp();
         logAppendTime = batch.isLogAppendTime();
@@ -163,6 +179,8 @@ public final class RecordCursor implements AutoCloseable {
     ///   is broken
     /// @throws dev.odradek.wire.compress.DecompressionLimitException when the batch holds more than
     ///   the bound
+    /// @throws OversizedRecordException when a compressed record is larger than its bound; the
+    ///   record is not decompressed
     public boolean next() {
         if (index >= recordCount) {
             if (next < limit || fill()) {
@@ -179,6 +197,8 @@ public final class RecordCursor implements AutoCloseable {
             if (length > limit - next) {
                 throw malformed("record of " + length + " bytes where " + (limit - next) + " are");
             }
+        } else if (length > recordBytesMax) {
+            throw new OversizedRecordException(length, recordBytesMax);
         } else if (valuesKept) {
             require(length);
         }
@@ -600,7 +620,7 @@ public final class RecordCursor implements AutoCloseable {
     }
 
     private static int grownSize(int size) {
-        return size > (Integer.MAX_VALUE - 8) / 2 ? Integer.MAX_VALUE - 8 : size * 2;
+        return size > RECORD_BYTES_MAX / 2 ? RECORD_BYTES_MAX : size * 2;
     }
 
     private MalformedBatchException malformed(String what) {

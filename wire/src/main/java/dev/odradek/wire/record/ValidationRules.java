@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// @param compacted whether a record without a key is refused
 /// @param targetCodec how the batch is to be compressed in the log; null for as the producer did
 /// @param decompressedBytesMax the most that the records of one batch may decompress to
+/// @param recordBytesMax size of the largest record in a compressed batch
+///   (`max.decompressed.message.bytes`)
 /// @param recordsChecked whether the records are looked at, or only the header and its CRC.
 ///   Without, the records' own offsets and timestamps are taken on trust, and so is that they
 ///   decompress; they are looked at all the same where the header does not do: in a compacted
-///   topic, where the codec changes, where the greatest timestamp is not said
+///   topic, where the codec changes, where `recordBytesMax` limits a compressed batch, where the
+///   greatest timestamp is not said
 /// @param zstdAllowed false for Produce requests below version 7
 public record ValidationRules(
         int batchBytesMax,
@@ -26,6 +29,7 @@ public record ValidationRules(
         boolean compacted,
         @Nullable Codec targetCodec,
         long decompressedBytesMax,
+        int recordBytesMax,
         boolean recordsChecked,
         boolean zstdAllowed) {
     private static final long HOUR_MS = 60L * 60 * 1000;
@@ -42,6 +46,7 @@ public record ValidationRules(
                 false,
                 null,
                 decompressedBytesMax(batchBytesMax),
+                RecordCursor.RECORD_BYTES_MAX,
                 true,
                 true);
     }
@@ -61,6 +66,7 @@ public record ValidationRules(
                 compacted,
                 targetCodec,
                 decompressedBytesMax,
+                recordBytesMax,
                 recordsChecked,
                 zstdAllowed);
     }
@@ -74,6 +80,7 @@ public record ValidationRules(
                 compacted,
                 targetCodec,
                 decompressedBytesMax,
+                recordBytesMax,
                 recordsChecked,
                 zstdAllowed);
     }
@@ -87,6 +94,7 @@ public record ValidationRules(
                 keysNeeded,
                 targetCodec,
                 decompressedBytesMax,
+                recordBytesMax,
                 recordsChecked,
                 zstdAllowed);
     }
@@ -100,6 +108,7 @@ public record ValidationRules(
                 compacted,
                 codec,
                 decompressedBytesMax,
+                recordBytesMax,
                 recordsChecked,
                 zstdAllowed);
     }
@@ -112,6 +121,21 @@ public record ValidationRules(
                 timestampAfterMaxMs,
                 compacted,
                 targetCodec,
+                bytesMax,
+                recordBytesMax,
+                recordsChecked,
+                zstdAllowed);
+    }
+
+    public ValidationRules withRecordBytesMax(int bytesMax) {
+        return new ValidationRules(
+                batchBytesMax,
+                timestampType,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                compacted,
+                targetCodec,
+                decompressedBytesMax,
                 bytesMax,
                 recordsChecked,
                 zstdAllowed);
@@ -126,6 +150,7 @@ public record ValidationRules(
                 compacted,
                 targetCodec,
                 decompressedBytesMax,
+                recordBytesMax,
                 checked,
                 zstdAllowed);
     }
@@ -139,6 +164,7 @@ public record ValidationRules(
                 compacted,
                 targetCodec,
                 decompressedBytesMax,
+                recordBytesMax,
                 recordsChecked,
                 allowed);
     }

@@ -394,6 +394,23 @@ class BatchValidatorTest {
                 .isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
     }
 
+    @Test
+    void rejectsCompressedRecordAboveTheRecordLimit() {
+        // The largest record has a value of 100 bytes, a key of 1 byte, and 7 bytes around them.
+        for (Compression compression : Compression.values()) {
+            for (boolean checked : new boolean[] {true, false}) {
+                ValidationRules rules = RULES.withRecordsChecked(checked);
+                accepted(batch(compression), rules.withRecordBytesMax(108));
+                if (compression == Compression.NONE) {
+                    accepted(batch(compression), rules.withRecordBytesMax(1));
+                } else {
+                    assertThat(rejected(batch(compression), rules.withRecordBytesMax(107)))
+                            .isEqualTo(ErrorCode.INVALID_RECORD);
+                }
+            }
+        }
+    }
+
     // Compression of the topic
 
     @Test
