@@ -27,15 +27,15 @@ final class ReplicaPlacer {
         record Impossible(String why) implements Placement {}
     }
 
-    /// Places `partitionCount` partitions on brokers that are not leaving and have a directory for
-    /// new replicas.
+    /// Places `partitionCount` partitions on brokers that are not shutting down and have a
+    /// directory for new replicas. A broker that has stopped counts like any fenced broker.
     ///
     /// @param replicationFactor may be nonsense
     Placement place(
             Collection<BrokerRegistration> brokers, int partitionCount, int replicationFactor) {
         var usable =
                 brokers.stream()
-                        .filter(b -> !b.inControlledShutdown() && b.hasUncordonedDirectory())
+                        .filter(b -> !b.isShuttingDown() && b.hasUncordonedDirectory())
                         .toList();
         if (replicationFactor <= 0) {
             return new Placement.Impossible(

@@ -48,6 +48,12 @@ public record BrokerRegistration(
         return !fenced && !inControlledShutdown;
     }
 
+    /// Whether a controlled shutdown is in progress. It ends when the broker is fenced, although
+    /// [#inControlledShutdown] stays set until the next registration.
+    public boolean isShuttingDown() {
+        return inControlledShutdown && !fenced;
+    }
+
     public boolean hasOnlineDirectory(Uuid directory) {
         return DirectoryId.isOnline(directory, directories);
     }

@@ -102,7 +102,7 @@ public final class Changes implements AutoCloseable {
                 String topic = "made-" + made.size();
                 String first = Integer.toString(RETENTION_MS);
                 var asked =
-                        // A broker that was shut down is given no replicas until it is back.
+                        // A broker gets no new replicas while it is shutting down.
                         new NewTopic(topic, Optional.of(1), Optional.of(REPLICAS))
                                 .configs(Map.of(SETTING, first));
                 untilDone(() -> admin.createTopics(List.of(asked)).all());
