@@ -91,38 +91,43 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
 
         @Override
         public void ask(PeerChannel channel, int timeoutMs, Consumer<ControllerReply<R>> onReply) {
+            var forwarded = new ForwardedRequest<>(api, origin, message);
             channel.send(
                     Apis.ENVELOPE,
-                    _ -> Envelope.wrap(api, origin, message),
+                    forwarded,
                     timeoutMs,
                     outcome ->
                             onReply.accept(
                                     switch (outcome) {
                                         case PeerOutcome.Answered<EnvelopeResponse> answered ->
-                                                read(answered.response());
+                                                read(forwarded, answered.response());
                                         case PeerOutcome.Unsupported<EnvelopeResponse> _ ->
                                                 new ControllerReply.Refused<>(
-                                                        ErrorCode.UNKNOWN_SERVER_ERROR);
+                                                        forwarded.isDowngraded()
+                                                                ? ErrorCode.UNSUPPORTED_VERSION
+                                                                : ErrorCode.UNKNOWN_SERVER_ERROR);
                                         case PeerOutcome.Failed<EnvelopeResponse> failed ->
                                                 new ControllerReply.Retry<>(failed.reason());
                                     }));
         }
 
         /// An error in the envelope is between the two nodes, and nothing a client could act on.
-        private ControllerReply<R> read(EnvelopeResponse envelope) {
+        private ControllerReply<R> read(
+                ForwardedRequest<Q, R> forwarded, EnvelopeResponse envelope) {
             ErrorCode error = ErrorCode.of(envelope.errorCode());
             byte[] response = envelope.responseData();
             return switch (error) {
                 case NOT_CONTROLLER -> new ControllerReply.Retry<>("not the active controller");
                 case UNSUPPORTED_VERSION -> new ControllerReply.Refused<>(error);
-                case NONE -> response == null ? broken("nothing in it") : unwrap(response);
+                case NONE ->
+                        response == null ? broken("nothing in it") : unwrap(forwarded, response);
                 default -> broken(error.toString());
             };
         }
 
-        private ControllerReply<R> unwrap(byte[] response) {
+        private ControllerReply<R> unwrap(ForwardedRequest<Q, R> forwarded, byte[] response) {
             try {
-                return new ControllerReply.Answer<>(Envelope.unwrap(api, origin, response));
+                return new ControllerReply.Answer<>(forwarded.response(response));
             } catch (MalformedMessageException e) {
                 return broken(String.valueOf(e.getMessage()));
             }

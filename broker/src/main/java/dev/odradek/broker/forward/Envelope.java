@@ -21,16 +21,18 @@ final class Envelope {
     private Envelope() {}
 
     /// Puts a request into an envelope.
+    ///
+    /// @param version of the embedded request
     static <Q extends Message> EnvelopeRequest wrap(
-            Api<Q, ?> api, RequestContext origin, Q request) {
+            Api<Q, ?> api, short version, RequestContext origin, Q request) {
         var writer = new MessageWriter(Unpooled.buffer());
         new RequestHeader()
                 .requestApiKey(api.key().id())
-                .requestApiVersion(origin.apiVersion())
+                .requestApiVersion(version)
                 .correlationId(origin.correlationId())
                 .clientId(origin.clientId())
-                .write(writer, api.requestHeaderVersion(origin.apiVersion()));
-        request.write(writer, origin.apiVersion());
+                .write(writer, api.requestHeaderVersion(version));
+        request.write(writer, version);
         PrincipalBuilder.Built built = origin.connection().built();
         return new EnvelopeRequest()
                 .requestData(ByteBufUtil.getBytes(writer.buffer()))
@@ -44,13 +46,14 @@ final class Envelope {
     /// The response within.
     ///
     /// @throws MalformedMessageException when it is none to the request that `origin` is of
-    static <R extends Message> R unwrap(Api<?, R> api, RequestContext origin, byte[] response) {
+    static <R extends Message> R unwrap(
+            Api<?, R> api, short version, RequestContext origin, byte[] response) {
         var reader = new MessageReader(Unpooled.wrappedBuffer(response));
-        int answered = ResponseFrames.readHeader(reader, api, origin.apiVersion()).correlationId();
+        int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
         if (answered != origin.correlationId()) {
             throw new MalformedMessageException(
                     0, "answer to request " + answered + " instead of " + origin.correlationId());
         }
-        return api.readResponse(reader, origin.apiVersion());
+        return api.readResponse(reader, version);
     }
 }

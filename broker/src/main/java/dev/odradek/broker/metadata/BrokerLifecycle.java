@@ -3,15 +3,16 @@ package dev.odradek.broker.metadata;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.GrowingPause;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
 import dev.odradek.wire.message.BrokerRegistrationResponse;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,11 +82,14 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private final CompletableFuture<Void> down = new CompletableFuture<>();
     private volatile State state = State.STARTING;
     private volatile long brokerEpoch = -1;
+    private volatile ClusterImage cluster = ClusterImage.EMPTY;
+    private long amendedEpoch = -1;
     private final GrowingPause unregistered = new GrowingPause(RETRY_FIRST_MS, RETRY_LAST_MS);
     private final GrowingPause refused;
     private boolean ready;
     private boolean saidDuplicate;
     private long heartbeats;
+    private ErrorCode lastHeartbeatError = ErrorCode.NONE;
     private final Set<Uuid> offlineDirectories = new LinkedHashSet<>();
     private final Set<Uuid> toldOffline = new HashSet<>();
     private List<Uuid> cordonedDirectories = List.of();
@@ -147,7 +151,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     }
 
     /// Log directories are offline: tells the controller at once, and again with each heartbeat
-    /// (KIP-858). Any thread.
+    /// (KIP-858). Below `metadata.version` 3.7-IV2 this cannot be reported, so `onTimeout` runs.
+    /// Any thread.
     ///
     /// @param patienceMs how long it may take until the controller knows
     /// @param onTimeout runs when it takes longer: who believes that this broker leads the
@@ -182,6 +187,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     /// queue.
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
+        cluster = image;
         boolean anotherLeaves =
                 delta.brokers().values().stream()
                         .flatMap(Optional::stream)
@@ -260,6 +266,11 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             return;
         }
         long number = ++heartbeats;
+        MetadataVersion level = cluster.features().metadataVersionOrMinimum();
+        List<Uuid> offline =
+                level.isDirectoryAssignmentSupported()
+                        ? List.copyOf(offlineDirectories)
+                        : List.of();
         var request =
                 new BrokerHeartbeatRequest()
                         .brokerId(brokerId)
@@ -267,15 +278,16 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                         .currentMetadataOffset(metadata.appliedOffset())
                         .wantFence(!ready)
                         .wantShutDown(state == State.CONTROLLED_SHUTDOWN)
-                        .offlineLogDirs(new ArrayList<>(offlineDirectories))
-                        // Only what is set at run time as well says it all.
-                        .cordonedLogDirs(ready ? new ArrayList<>(cordonedDirectories) : null);
-        Set<Uuid> offline = Set.copyOf(offlineDirectories);
+                        .offlineLogDirs(offline);
+        // The list is complete only once the dynamic settings have been applied.
+        if (ready && level.isCordonedLogDirsSupported()) {
+            request.cordonedLogDirs(cordonedDirectories);
+        }
         controller.heartbeat(
                 request, answer -> queue.execute(() -> onHeartbeat(number, offline, answer)));
     }
 
-    private void onHeartbeat(long number, Set<Uuid> offline, BrokerHeartbeatResponse answer) {
+    private void onHeartbeat(long number, List<Uuid> offline, BrokerHeartbeatResponse answer) {
         if (answer.errorCode() == ErrorCode.NONE.code()) {
             toldOffline.addAll(offline);
         }
@@ -301,7 +313,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                         return;
                     }
                 }
-                case STARTING, RUNNING, DOWN -> {
+                case RUNNING -> registerDirectoriesIfMissing();
+                case STARTING, DOWN -> {
                     // Nothing is waited for.
                 }
             }
@@ -323,7 +336,51 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             tryRegister();
             return;
         }
+        logIfRejected(error);
         queue.schedule(pauseMs(error), () -> beatIfLatest(number));
+    }
+
+    /// A registration from before `metadata.version` 3.7-IV2 lists no log directories, so the
+    /// controller could not act on a failure of one. After the upgrade the broker registers again,
+    /// as the same incarnation, which amends the registration.
+    private void registerDirectoriesIfMissing() {
+        ClusterImage image = cluster;
+        BrokerRegistration own = image.broker(brokerId);
+        if (own == null
+                || own.epoch() != brokerEpoch
+                || own.epoch() == amendedEpoch
+                || !own.directories().isEmpty()
+                || !image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported()) {
+            return;
+        }
+        amendedEpoch = own.epoch();
+        controller.register(
+                registration.get(), response -> queue.execute(() -> onAmended(response)));
+    }
+
+    private void onAmended(BrokerRegistrationResponse response) {
+        if (response.errorCode() != ErrorCode.NONE.code()) {
+            // Retried after the next heartbeat.
+            amendedEpoch = -1;
+        } else if (response.brokerEpoch() > brokerEpoch) {
+            // A controller of Kafka 3.7.0 assigns a new epoch instead of amending.
+            brokerEpoch = response.brokerEpoch();
+            beat();
+        }
+    }
+
+    /// Logs each error once in a row. The channel and the quorum report a missing controller.
+    private void logIfRejected(ErrorCode error) {
+        if (error != lastHeartbeatError
+                && error != ErrorCode.NONE
+                && error != ErrorCode.REQUEST_TIMED_OUT) {
+            log.warn(
+                    "Heartbeat of broker {} failed with {}, retrying. The broker is fenced while"
+                            + " its heartbeats fail",
+                    brokerId,
+                    error);
+        }
+        lastHeartbeatError = error;
     }
 
     private long pauseMs(ErrorCode error) {

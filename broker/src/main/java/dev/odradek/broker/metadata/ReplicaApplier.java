@@ -105,7 +105,29 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 });
         replicator.apply();
         tellWhoWaits(image);
+        if (started && !recordsDirectories(delta.before()) && recordsDirectories(image)) {
+            reportDirectories();
+        }
         started = true;
+    }
+
+    private static boolean recordsDirectories(ClusterImage image) {
+        return image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
+    }
+
+    /// Reports the directory of each replica; the controller could not record it before the
+    /// upgrade.
+    private void reportDirectories() {
+        for (Partition partition : partitions.all()) {
+            Uuid directory = logs.directoryIdOf(partition.log());
+            if (directory != null) {
+                assignments.assign(
+                        partition.topicId(),
+                        partition.topicPartition().partition(),
+                        directory,
+                        () -> {});
+            }
+        }
     }
 
     private static Set<String> topics(Set<TopicPartition> partitions) {

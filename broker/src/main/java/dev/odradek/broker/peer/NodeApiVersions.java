@@ -7,9 +7,9 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /// The versions that another node knows, as it told when the connection began.
-final class NodeApiVersions {
+public final class NodeApiVersions {
     /// In place of a version: there is none that both know.
-    static final short NONE = -1;
+    public static final short NONE = -1;
 
     private record Range(short lowest, short highest) {}
 
@@ -27,7 +27,7 @@ final class NodeApiVersions {
     /// The highest version that both know, or [#NONE].
     ///
     /// @param cap highest that this node wants
-    short highest(Api<?, ?> api, short cap) {
+    public short highest(Api<?, ?> api, short cap) {
         Range range = theirs.get(api.key());
         if (range == null) {
             return NONE;

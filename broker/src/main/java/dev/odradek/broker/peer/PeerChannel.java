@@ -14,7 +14,8 @@ public interface PeerChannel extends AutoCloseable {
 
     /// Sends a request; from any thread. `onDone` is called exactly once, on [#loop].
     ///
-    /// @param request made for the highest version that both sides know
+    /// @param request built for the highest version that both sides support, or for the latest
+    ///   version, which [RequestDowngrade] converts
     /// @param timeoutMs how long to wait for the answer, from now; the connection ends with a
     ///   request that is not answered in time
     <Q extends Message, R extends Message> void send(
@@ -30,5 +31,10 @@ public interface PeerChannel extends AutoCloseable {
     @FunctionalInterface
     interface RequestForm<Q extends Message> {
         Q at(short version);
+
+        /// Overridden by a request that embeds another, whose version must suit the peer too.
+        default Q at(short version, NodeApiVersions peer) {
+            return at(version);
+        }
     }
 }

@@ -10,7 +10,8 @@ public sealed interface PeerOutcome<R extends Message> {
     /// @param version that request and response have
     record Answered<R extends Message>(R response, short version) implements PeerOutcome<R> {}
 
-    /// The other node knows no version of the request that we know.
+    /// The request was not sent: no version that both nodes support can encode it. The channel has
+    /// logged the reason.
     record Unsupported<R extends Message>() implements PeerOutcome<R> {}
 
     /// No answer, and nobody knows whether the request was carried out.

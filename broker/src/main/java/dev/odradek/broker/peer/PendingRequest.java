@@ -48,10 +48,14 @@ final class PendingRequest<Q extends Message, R extends Message> {
     ///
     /// @throws dev.odradek.wire.codec.UnsupportedVersionException when the version cannot carry
     ///   what the request says
-    ByteBuf write(RequestWriter requests, short agreed) {
+    ByteBuf write(RequestWriter requests, short agreed, NodeApiVersions peer) {
         version = agreed;
         correlationId = requests.nextCorrelationId();
-        return requests.write(api, agreed, correlationId, request.at(agreed));
+        Message message = request.at(agreed, peer);
+        if (agreed < api.highestStableVersion()) {
+            message = RequestDowngrade.to(agreed, message);
+        }
+        return requests.write(api, agreed, correlationId, message);
     }
 
     /// Reads the answer.

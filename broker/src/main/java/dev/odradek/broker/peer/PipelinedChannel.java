@@ -59,6 +59,7 @@ final class PipelinedChannel implements PeerChannel {
     private final ArrayDeque<PendingRequest<?, ?>> waiting = new ArrayDeque<>();
     private final ArrayDeque<PendingRequest<?, ?>> underWay = new ArrayDeque<>();
     private final ReconnectBackoff backoff = new ReconnectBackoff();
+    private final FailureLog unsupported = new FailureLog(log);
     private @Nullable Link link;
     private @Nullable NodeApiVersions versions;
     private @Nullable ScheduledTask reconnect;
@@ -169,14 +170,14 @@ final class PipelinedChannel implements PeerChannel {
     private void transmit(PendingRequest<?, ?> pending, Link open, NodeApiVersions agreed) {
         short version = agreed.highest(pending.api(), cap.highest(pending.api()));
         if (version == NodeApiVersions.NONE) {
-            later(pending::unsupported);
+            failUnsupported(pending, "that node supports no usable version of it");
             return;
         }
         ByteBuf frame;
         try {
-            frame = pending.write(requests, version);
-        } catch (UnsupportedVersionException _) {
-            later(pending::unsupported);
+            frame = pending.write(requests, version, agreed);
+        } catch (UnsupportedVersionException e) {
+            failUnsupported(pending, String.valueOf(e.getMessage()));
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.say(
@@ -190,12 +191,18 @@ final class PipelinedChannel implements PeerChannel {
         open.send(frame);
     }
 
+    private void failUnsupported(PendingRequest<?, ?> pending, String reason) {
+        unsupported.warn(
+                "%s request to %s was not sent: %s".formatted(pending.api(), address, reason));
+        later(pending::unsupported);
+    }
+
     /// Connects now, or when it is time to.
     private void connect() {
         if (link != null || reconnect != null) {
             return;
         }
-        long delayMs = backoff.delayMs();
+        long delayMs = backoff.remainingMs(clock.monotonicMs());
         if (delayMs == 0) {
             link = new Link();
             link.begin();
@@ -250,8 +257,8 @@ final class PipelinedChannel implements PeerChannel {
 
     private void end(String reason) {
         if (link != null) {
-            if (!link.wasUseful) {
-                backoff.onFailure();
+            if (link.needsBackoff) {
+                backoff.onFailure(clock.monotonicMs());
             }
             link.close();
             link = null;
@@ -261,7 +268,7 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     private void goOn(String reason) {
-        if (backoff.delayMs() > 0 && !saidUnreachable) {
+        if (backoff.isFailing() && !saidUnreachable) {
             saidUnreachable = true;
             log.info("No way to ask another node: {}", reason);
         }
@@ -300,6 +307,11 @@ final class PipelinedChannel implements PeerChannel {
         }
         for (PendingRequest<?, ?> pending : underWay) {
             if (pending.deadlineNanos() - now <= 0) {
+                if (link != null && versions != null) {
+                    // The request may have spent most of its time waiting for this connection.
+                    // Another back-off would do the same to the next request.
+                    link.needsBackoff = false;
+                }
                 breakOff(
                         "%s did not answer %s within %d ms"
                                 .formatted(address, pending.api(), pending.timeoutMs()));
@@ -328,7 +340,7 @@ final class PipelinedChannel implements PeerChannel {
         private @Nullable NodeApiVersions agreed;
         private boolean hasSessionEnd;
         private long loginAgainNanos;
-        private boolean wasUseful;
+        private boolean needsBackoff = true;
         private boolean isOpen;
 
         void begin() {
@@ -393,7 +405,7 @@ final class PipelinedChannel implements PeerChannel {
                 throw bug;
             }
             if (versions != null) {
-                wasUseful = true;
+                needsBackoff = false;
                 backoff.onSuccess();
             }
             answer.run();

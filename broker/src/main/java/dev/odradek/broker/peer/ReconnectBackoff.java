@@ -2,7 +2,9 @@ package dev.odradek.broker.peer;
 
 import dev.odradek.base.task.GrowingPause;
 
-/// How long to wait until the next try: twice as long each time, up to a limit.
+/// Delay between connection attempts: it doubles with each failure, up to a limit. It counts from
+/// the failure, not from the next request, so callers whose time-outs are shorter than the delay
+/// still get their attempts.
 ///
 /// Source: Kafka's `reconnect.backoff.ms` and `reconnect.backoff.max.ms` and their defaults.
 final class ReconnectBackoff {
@@ -14,9 +16,13 @@ final class ReconnectBackoff {
     private static final long SETUP_LAST_MS = 10_000;
 
     private int failures;
+    private long nextAttemptMs;
 
-    /// A try failed.
-    void onFailure() {
+    /// An attempt failed.
+    ///
+    /// @param nowMs monotonic time
+    void onFailure(long nowMs) {
+        nextAttemptMs = nowMs + GrowingPause.afterMs(FIRST_MS, failures, LAST_MS);
         failures++;
     }
 
@@ -25,9 +31,14 @@ final class ReconnectBackoff {
         failures = 0;
     }
 
-    /// 0 when the last try did not fail.
-    long delayMs() {
-        return failures == 0 ? 0 : GrowingPause.afterMs(FIRST_MS, failures - 1, LAST_MS);
+    /// Whether an attempt has failed since the last success.
+    boolean isFailing() {
+        return failures > 0;
+    }
+
+    /// Time left until the next attempt is allowed; 0 if it is allowed now.
+    long remainingMs(long nowMs) {
+        return failures == 0 ? 0 : Math.max(0, nextAttemptMs - nowMs);
     }
 
     /// How long the next try may take until requests can be sent.

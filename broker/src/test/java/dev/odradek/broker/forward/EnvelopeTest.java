@@ -45,6 +45,7 @@ class EnvelopeTest {
         var writer = new MessageWriter(Unpooled.buffer());
         Envelope.wrap(
                         Apis.CREATE_TOPICS,
+                        version,
                         new RequestContext(version, 99, "admin-1", 0, connection),
                         request)
                 .write(writer, (short) 0);

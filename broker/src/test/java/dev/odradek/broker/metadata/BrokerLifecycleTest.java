@@ -3,6 +3,7 @@ package dev.odradek.broker.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.raft.driver.CommittedBatch;
@@ -10,6 +11,7 @@ import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
@@ -21,8 +23,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerLifecycleTest {
     private static final long HEARTBEAT_MS = 2_000;
@@ -142,6 +148,73 @@ class BrokerLifecycleTest {
 
         commit(4, feature("group.version", 1));
         assertThat(beats).hasSize(before + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "V3_6_IV2, false, false",
+        "V3_7_IV2, true, false",
+        "V4_2_IV1, true, false",
+        "V4_3_IV0, true, true"
+    })
+    void reportsDirectoriesOnlyAtLevelsThatHaveThem(
+            MetadataVersion level, boolean offline, boolean cordoned) {
+        metadata.subscribe(lifecycle);
+        commit(0, feature(MetadataVersion.FEATURE_NAME, level.level()), broker(2));
+        run();
+        var directory = new Uuid(5, 5);
+        var stopped = new AtomicBoolean();
+
+        lifecycle.directoriesCordoned(List.of(directory));
+        lifecycle.directoryOffline(directory, 100, () -> stopped.set(true));
+        tasks.runDue();
+        heard(ErrorCode.NONE, false, false);
+        heard(ErrorCode.NONE, false, false);
+        tasks.runForMs(100);
+
+        assertThat(beats.getLast().offlineLogDirs().contains(directory)).isEqualTo(offline);
+        assertThat(beats.getLast().cordonedLogDirs())
+                .isEqualTo(cordoned ? List.of(directory) : null);
+        // A broker that cannot report the failure must stop, or it would keep its leaderships.
+        assertThat(stopped.get()).isEqualTo(!offline);
+    }
+
+    @Test
+    void registersItsDirectoriesAfterAnUpgradeOfTheMetadataVersion() {
+        metadata.subscribe(lifecycle);
+        var own = new RegisterBrokerRecord().brokerId(1).brokerEpoch(40);
+        commit(0, feature(MetadataVersion.FEATURE_NAME, 14), VersionedRecord.of(own, 2));
+        run();
+        nextHeartbeat();
+        assertThat(registrations).isEmpty();
+
+        commit(2, feature(MetadataVersion.FEATURE_NAME, 17));
+        nextHeartbeat();
+        registered(ErrorCode.REQUEST_TIMED_OUT, -1);
+        nextHeartbeat();
+        registered(ErrorCode.NONE, 40);
+        nextHeartbeat();
+
+        assertThat(registrations).isEmpty();
+        assertThat(lifecycle.brokerEpoch()).isEqualTo(40);
+    }
+
+    @Test
+    void logsARejectedHeartbeatOnce() {
+        run();
+        try (var log = new CaughtLog(BrokerLifecycle.class.getName(), Level.WARNING)) {
+            for (int i = 0; i < 3; i++) {
+                tasks.runForMs(HEARTBEAT_MS);
+                heard(ErrorCode.UNSUPPORTED_VERSION, false, false);
+            }
+
+            assertThat(log.lines()).singleElement().asString().contains("UNSUPPORTED_VERSION");
+        }
+    }
+
+    private void nextHeartbeat() {
+        tasks.runForMs(HEARTBEAT_MS);
+        heard(ErrorCode.NONE, false, false);
     }
 
     private void commit(long offset, VersionedRecord... records) {

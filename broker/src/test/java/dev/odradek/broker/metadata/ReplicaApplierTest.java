@@ -2,6 +2,7 @@ package dev.odradek.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
@@ -12,10 +13,12 @@ import dev.odradek.broker.partition.TopicMeters;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.Provenance;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.sim.SimClock;
@@ -24,6 +27,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.AssignReplicasToDirsRequest;
+import dev.odradek.wire.message.AssignReplicasToDirsResponse;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
 import dev.odradek.wire.metadata.PartitionRecord;
 import dev.odradek.wire.metadata.RegisterBrokerRecord;
 import dev.odradek.wire.metadata.RemoveTopicRecord;
@@ -47,6 +53,7 @@ class ReplicaApplierTest {
     private static final long EPOCH = 7;
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
+    private static final Uuid DIRECTORY = new Uuid(31, 1);
 
     @TempDir Path path;
     private TestLogs logs;
@@ -55,9 +62,12 @@ class ReplicaApplierTest {
     private String topicWithABug = "none";
     private ReplicaApplier applier;
     private ClusterImage image = ClusterImage.EMPTY;
+    private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
+    private final List<AssignReplicasToDirsRequest> assigned = new ArrayList<>();
 
     @BeforeEach
-    void open() {
+    void open() throws IOException {
+        MetaProperties.of("cluster", BROKER, DIRECTORY).write(new RealDisk(), path);
         logs = new TestLogs(path);
         applier =
                 new ReplicaApplier(
@@ -73,9 +83,11 @@ class ReplicaApplierTest {
                         },
                         new DirectoryAssignments(
                                 BROKER,
-                                new SimTasks(new SimClock(), new Random(1))
-                                        .queue("broker-lifecycle", 100),
-                                (_, _) -> {},
+                                tasks.queue("broker-lifecycle", 100),
+                                (request, response) -> {
+                                    assigned.add(request);
+                                    response.accept(new AssignReplicasToDirsResponse());
+                                },
                                 () -> 1),
                         () -> EPOCH);
     }
@@ -111,6 +123,28 @@ class ReplicaApplierTest {
 
     private Partition hosted(String topic, int index) {
         return partitions.get(new TopicPartition(topic, index));
+    }
+
+    @Test
+    void reportsDirectoriesWhenTheMetadataVersionStartsToRecordThem() {
+        apply(level(MetadataVersion.V3_6_IV2), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+        tasks.runDue();
+        assigned.clear();
+
+        apply(level(MetadataVersion.V3_7_IV2));
+        apply(level(MetadataVersion.V3_9_IV0));
+        tasks.runDue();
+
+        assertThat(assigned).hasSize(1);
+        var directory = assigned.getFirst().directories().getFirst();
+        assertThat(directory.id()).isEqualTo(DIRECTORY);
+        assertThat(directory.topics().getFirst().topicId()).isEqualTo(FIRST);
+    }
+
+    private static Message level(MetadataVersion version) {
+        return new FeatureLevelRecord()
+                .name(MetadataVersion.FEATURE_NAME)
+                .featureLevel(version.level());
     }
 
     @Test

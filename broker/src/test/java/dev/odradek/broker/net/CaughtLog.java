@@ -8,18 +8,18 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /// Keeps what one logger says.
-final class CaughtLog extends Handler implements AutoCloseable {
+public final class CaughtLog extends Handler implements AutoCloseable {
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
-    CaughtLog(String name, Level level) {
+    public CaughtLog(String name, Level level) {
         logger = Logger.getLogger(name);
         logger.setLevel(level);
         logger.setUseParentHandlers(false);
         logger.addHandler(this);
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         return lines;
     }
 

@@ -210,6 +210,46 @@ class PipelinedChannelTest {
     }
 
     @Test
+    void requestsWithTimeoutsShorterThanTheBackoffStillReconnect() {
+        growBackoffToOneSecond();
+        int before = peers.tries();
+
+        // Nothing is waiting at the moment when the back-off ends.
+        send(2, 750);
+        tasks.runForMs(1250);
+        assertThat(peers.tries()).isEqualTo(before);
+        send(3, 750);
+
+        assertThat(peers.tries()).isEqualTo(before + 1);
+        agree();
+        answer(30);
+        assertThat(outcomes).endsWith("2: failed", "3: v2 30");
+    }
+
+    @Test
+    void requestThatSpentItsTimeInTheBackoffDoesNotRestartIt() {
+        growBackoffToOneSecond();
+        send(2, 1001);
+        tasks.runForMs(1000);
+        agree();
+        tasks.runForMs(1);
+        assertThat(outcomes).endsWith("2: failed");
+        int before = peers.tries();
+
+        send(3, 1001);
+
+        assertThat(peers.tries()).isEqualTo(before + 1);
+    }
+
+    private void growBackoffToOneSecond() {
+        for (int i = 0; i < 6; i++) {
+            send(1);
+            tasks.runForMs(1000);
+            end(Ending.REFUSED);
+        }
+    }
+
+    @Test
     void triesComeEverMoreRarely() {
         send(1, 20_000);
         for (int delayMs : new int[] {50, 100, 200, 400, 800, 1000, 1000}) {

@@ -1,0 +1,75 @@
+package dev.odradek.broker.forward;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.peer.NodeApiVersions;
+import dev.odradek.broker.peer.PeerChannel;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.MalformedMessageException;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.EnvelopeRequest;
+import dev.odradek.wire.message.UpdateFeaturesResponse;
+
+/// One attempt to forward a client's request to a controller.
+///
+/// The client chose its version from what this broker supports, and the controller may be an older
+/// release. The request is then forwarded at the controller's highest version.
+@OwnedBy("the channel's loop")
+final class ForwardedRequest<Q extends Message, R extends Message>
+        implements PeerChannel.RequestForm<EnvelopeRequest> {
+    private static final short FEATURE_RESULTS_UNTIL = 1;
+
+    private final Api<Q, R> api;
+    private final RequestContext origin;
+    private final Q request;
+    private short version;
+
+    ForwardedRequest(Api<Q, R> api, RequestContext origin, Q request) {
+        this.api = api;
+        this.origin = origin;
+        this.request = request;
+        this.version = origin.apiVersion();
+    }
+
+    @Override
+    public EnvelopeRequest at(short envelopeVersion, NodeApiVersions controller) {
+        short common = controller.highest(api, origin.apiVersion());
+        if (common != NodeApiVersions.NONE) {
+            version = common;
+        }
+        return at(envelopeVersion);
+    }
+
+    @Override
+    public EnvelopeRequest at(short envelopeVersion) {
+        return Envelope.wrap(api, version, origin, request);
+    }
+
+    /// Whether the controller lacks the client's version.
+    boolean isDowngraded() {
+        return version < origin.apiVersion();
+    }
+
+    /// Decodes the controller's response.
+    ///
+    /// @throws MalformedMessageException if it is not a response to this request
+    R response(byte[] bytes) {
+        R response = Envelope.unwrap(api, version, origin, bytes);
+        if (response instanceof UpdateFeaturesResponse features
+                && origin.apiVersion() > FEATURE_RESULTS_UNTIL) {
+            promoteError(features);
+        }
+        return response;
+    }
+
+    /// The client's version has no per-feature results, so a failure there would look like success.
+    private static void promoteError(UpdateFeaturesResponse response) {
+        for (var result : response.results()) {
+            if (response.errorCode() == ErrorCode.NONE.code()
+                    && result.errorCode() != ErrorCode.NONE.code()) {
+                response.errorCode(result.errorCode()).errorMessage(result.errorMessage());
+            }
+        }
+    }
+}
