@@ -51,6 +51,7 @@ final class RunningNode implements AutoCloseable {
     private CompletableFuture<Void> started = new CompletableFuture<>();
     private @Nullable RawClient client;
     private int correlationId;
+    private RandomGenerator random = RandomGenerator.getDefault();
 
     RunningNode(Path root) {
         directory = root.resolve("data");
@@ -67,6 +68,11 @@ final class RunningNode implements AutoCloseable {
 
     RunningNode with(String name, String value) {
         properties.put(name, value);
+        return this;
+    }
+
+    RunningNode random(RandomGenerator source) {
+        random = source;
         return this;
     }
 
@@ -117,7 +123,7 @@ final class RunningNode implements AutoCloseable {
                         new ThreadTasks(clock, (_, failure) -> bugs.add(failure)),
                         new RealDisk(),
                         NetworkServer::open,
-                        RandomGenerator.getDefault(),
+                        random,
                         bugs::add);
         server = opened;
         started = opened.start();

@@ -246,6 +246,8 @@ final class NodeRequests {
                         topic.name(known.name());
                     }
                 }
+                // A topic without a name cannot be authorized, and might get one later.
+                group.topics().removeIf(topic -> topic.name().isEmpty());
             }
         }
     }

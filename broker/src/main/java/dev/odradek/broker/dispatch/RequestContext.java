@@ -1,8 +1,11 @@
 package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Principal;
+import dev.odradek.wire.codec.Uuid;
 import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /// What a handler knows of a request besides its message.
 ///
@@ -12,12 +15,43 @@ import java.net.InetAddress;
 ///   through [LogText#quoted]
 /// @param receivedNanos [dev.odradek.base.time.Clock#nanoTime] when the request was complete
 /// @param connection where it came from
+/// @param authorizedImage the metadata against which the request was authorized; null without an
+///   authorizer
 public record RequestContext(
         short apiVersion,
         int correlationId,
         String clientId,
         long receivedNanos,
-        ConnectionState connection) {
+        ConnectionState connection,
+        @Nullable ClusterImage authorizedImage) {
+
+    /// The context of a request that has not been authorized.
+    public RequestContext(
+            short apiVersion,
+            int correlationId,
+            String clientId,
+            long receivedNanos,
+            ConnectionState connection) {
+        this(apiVersion, correlationId, clientId, receivedNanos, connection, null);
+    }
+
+    /// The context of the same request after it was authorized against `image`.
+    public RequestContext authorizedAgainst(ClusterImage image) {
+        return new RequestContext(
+                apiVersion, correlationId, clientId, receivedNanos, connection, image);
+    }
+
+    /// The image in which a handler must look topics up. The authorization depends on which topics
+    /// existed, so it does not hold for a newer image.
+    public ClusterImage imageOr(ClusterImage newest) {
+        return authorizedImage == null ? newest : authorizedImage;
+    }
+
+    /// Whether a handler may look this topic id up in the newest image. ACLs refer to names, so an
+    /// id that was unknown during authorization was not authorized and must stay unknown.
+    public boolean mayResolve(Uuid topicId) {
+        return authorizedImage == null || authorizedImage.topics().topic(topicId) != null;
+    }
 
     /// Who sent it.
     public Principal principal() {

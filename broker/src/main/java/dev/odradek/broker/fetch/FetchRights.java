@@ -27,7 +27,8 @@ public interface FetchRights {
                 }
             };
 
-    /// Why a partition must not be read; NONE when it may, and for a topic that nobody knows.
+    /// Why a partition must not be read; NONE if it may. UNKNOWN_TOPIC_ID for an id that was
+    /// unknown when the fetch arrived, even if the topic exists by now: it was not authorized.
     ///
     /// @throws UnknownYetException when [#ask] has to find that out first
     ErrorCode refusal(FetchKey partition, boolean isFollower);

@@ -58,23 +58,13 @@ final class PartitionReader {
     PartitionRead read(
             SessionPartition wanted, FetchParams params, int bytesMax, boolean atLeastOneBatch) {
         FetchKey key = wanted.key();
-        boolean isFollower = params.fetcher().isFollower();
-        ErrorCode refusal = params.rights().refusal(key, isFollower);
+        ErrorCode refusal = params.rights().refusal(key, params.fetcher().isFollower());
         if (refusal != ErrorCode.NONE) {
-            return failed(wanted, refusal);
+            return failed(wanted, gone(wanted, refusal));
         }
         return switch (lookup.find(
                 key.topicId(), key.topic(), key.partition(), params.byTopicId())) {
             case PartitionLookup.Found(Partition partition) -> {
-                String topic = partition.topicPartition().topic();
-                // Nobody could say of an id that was not known yet whether its topic may be read.
-                if (wanted.name() == null && !params.rights().equals(FetchRights.ALL)) {
-                    var byName = new FetchKey(Uuid.ZERO, topic, key.partition());
-                    ErrorCode refused = params.rights().refusal(byName, isFollower);
-                    if (refused != ErrorCode.NONE) {
-                        yield failed(wanted, refused);
-                    }
-                }
                 wanted.found(partition);
                 yield fenced(wanted, partition, params, bytesMax, atLeastOneBatch);
             }

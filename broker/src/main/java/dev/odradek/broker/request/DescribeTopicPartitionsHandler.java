@@ -50,7 +50,7 @@ public final class DescribeTopicPartitionsHandler
             RequestContext context,
             DescribeTopicPartitionsRequest request,
             Reply<DescribeTopicPartitionsResponse> reply) {
-        ClusterImage image = cluster.image();
+        ClusterImage image = context.imageOr(cluster.image());
         String firstTopic = request.cursor() == null ? "" : request.cursor().topicName();
         int firstPartition = request.cursor() == null ? 0 : request.cursor().partitionIndex();
         var response = new DescribeTopicPartitionsResponse();

@@ -58,7 +58,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             reply.send(refused(request));
             return;
         }
-        ClusterImage image = cluster.image();
+        ClusterImage image = context.imageOr(cluster.image());
         var response = new MetadataResponse().clusterId(clusterId);
         addBrokers(image, context.listener(), response);
         if (context.apiVersion() >= 8 && request.includeClusterAuthorizedOperations()) {

@@ -16,6 +16,7 @@ import dev.odradek.wire.message.OffsetCommitResponse.OffsetCommitResponsePartiti
 import dev.odradek.wire.message.OffsetCommitResponse.OffsetCommitResponseTopic;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Commits offsets, for partitions that exist. Source: Kafka 4.3.1 KafkaApis; KIP-848 (topic ids
 /// since version 10).
@@ -51,7 +52,7 @@ public final class OffsetCommitHandler
                         .generationIdOrMemberEpoch(request.generationIdOrMemberEpoch())
                         .retentionTimeMs(request.retentionTimeMs());
         for (OffsetCommitRequestTopic topic : request.topics()) {
-            OffsetCommitRequestTopic exists = resolve(topic, byId, response);
+            OffsetCommitRequestTopic exists = resolve(context, topic, byId, response);
             if (!exists.partitions().isEmpty()) {
                 known.topics().add(exists);
             }
@@ -70,8 +71,11 @@ public final class OffsetCommitHandler
     /// The topic with name and id, and those of its partitions that exist; the others are put into
     /// the response.
     private OffsetCommitRequestTopic resolve(
-            OffsetCommitRequestTopic topic, boolean byId, OffsetCommitResponse response) {
-        String name = byId ? topics.nameOf(topic.topicId()) : topic.name();
+            RequestContext context,
+            OffsetCommitRequestTopic topic,
+            boolean byId,
+            OffsetCommitResponse response) {
+        String name = byId ? nameOf(context, topic.topicId()) : topic.name();
         Uuid id = byId ? topic.topicId() : topics.idOf(topic.name());
         var exists = new OffsetCommitRequestTopic().name(name == null ? "" : name).topicId(id);
         var missing = new OffsetCommitResponseTopic().name(exists.name()).topicId(id);
@@ -96,6 +100,10 @@ public final class OffsetCommitHandler
             response.topics().add(missing);
         }
         return exists;
+    }
+
+    private @Nullable String nameOf(RequestContext context, Uuid topicId) {
+        return context.mayResolve(topicId) ? topics.nameOf(topicId) : null;
     }
 
     /// Each topic once, with all of its partitions.

@@ -47,7 +47,7 @@ public final class OffsetFetchHandler
                 version >= MANY_GROUPS_SINCE ? request : OffsetFetchVersions.modern(request);
         var unknown = new ArrayList<List<OffsetFetchResponseTopics>>(modern.groups().size());
         for (OffsetFetchRequestGroup group : modern.groups()) {
-            unknown.add(byId ? takeUnknown(group) : List.of());
+            unknown.add(byId ? takeUnknown(context, group) : List.of());
         }
         groups.askEach(
                 Apis.OFFSET_FETCH,
@@ -84,7 +84,8 @@ public final class OffsetFetchHandler
 
     /// Gives names to the group's topics. Those that have none leave the request, and are returned
     /// as the response has them.
-    private List<OffsetFetchResponseTopics> takeUnknown(OffsetFetchRequestGroup group) {
+    private List<OffsetFetchResponseTopics> takeUnknown(
+            RequestContext context, OffsetFetchRequestGroup group) {
         List<OffsetFetchRequestTopics> asked = group.topics();
         if (asked == null) {
             return List.of();
@@ -92,7 +93,8 @@ public final class OffsetFetchHandler
         var known = new ArrayList<OffsetFetchRequestTopics>(asked.size());
         var unknown = new ArrayList<OffsetFetchResponseTopics>();
         for (OffsetFetchRequestTopics topic : asked) {
-            String name = topics.nameOf(topic.topicId());
+            String name =
+                    context.mayResolve(topic.topicId()) ? topics.nameOf(topic.topicId()) : null;
             if (name != null) {
                 known.add(topic.name(name));
                 continue;

@@ -102,11 +102,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         boolean transactional = hasTransactionalBatch(request);
         ErrorCode refused = refusal(request, transactional);
         if (transactional && refused == ErrorCode.NONE) {
-            boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
             transactions.verify(
                     context,
                     request,
-                    byTopicId,
                     verified -> appendVerified(context, request, reply, verified));
         } else {
             append(context, request, reply, refused, NOT_TRANSACTIONAL);
@@ -216,8 +214,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             Function<Partition, VerificationStart> verified,
             PartitionProduceResponse partitionAnswer,
             ProduceAnswer answer) {
-        boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
-        switch (lookup.find(topic.topicId(), topic.name(), data.index(), byTopicId)) {
+        switch (find(lookup, context, topic, data.index())) {
             case PartitionLookup.NotHere(ErrorCode error) ->
                     answer.failed(partitionAnswer, error, null);
             case PartitionLookup.Found(var partition) -> {
@@ -249,6 +246,15 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                 answer.taken(partitionAnswer, partition, taken);
             }
         }
+    }
+
+    /// Finds a partition of a request, unless its topic id was unknown during authorization.
+    static PartitionLookup.Result find(
+            PartitionLookup lookup, RequestContext context, TopicProduceData topic, int partition) {
+        boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
+        return byTopicId && !context.mayResolve(topic.topicId())
+                ? new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_ID)
+                : lookup.find(topic.topicId(), topic.name(), partition, byTopicId);
     }
 
     /// Why nothing of the request can be taken.

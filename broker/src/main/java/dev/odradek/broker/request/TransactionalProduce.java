@@ -73,12 +73,11 @@ final class TransactionalProduce {
     void verify(
             RequestContext context,
             ProduceRequest request,
-            boolean byTopicId,
             Consumer<Function<Partition, VerificationStart>> append) {
         ConnectionState connection = context.connection();
         Deque<Runnable> before = waiting.get(connection);
         if (before != null) {
-            before.add(() -> verify(context, request, byTopicId, append));
+            before.add(() -> verify(context, request, append));
             return;
         }
         var behind = new ArrayDeque<Runnable>();
@@ -90,7 +89,7 @@ final class TransactionalProduce {
                     behind.forEach(Runnable::run);
                 };
         try {
-            begin(context, request, byTopicId, onVerified);
+            begin(context, request, onVerified);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.say("A transaction could not be verified: a bug in Odradek", bug);
             onVerified.accept(_ -> FAILED);
@@ -100,14 +99,13 @@ final class TransactionalProduce {
     private void begin(
             RequestContext context,
             ProduceRequest request,
-            boolean byTopicId,
             Consumer<Function<Partition, VerificationStart>> onVerified) {
         var firstSequences = new LinkedHashMap<Partition, Integer>();
         List<Partition> others = new ArrayList<>();
         RecordBatchView first = null;
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
-                if (!(lookup.find(topic.topicId(), topic.name(), data.index(), byTopicId)
+                if (!(ProduceHandler.find(lookup, context, topic, data.index())
                         instanceof PartitionLookup.Found(Partition partition))) {
                     continue;
                 }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Has what clients ask of a node checked by its authorizer.
 public final class Authorization {
+    /// Share fetches and acknowledgements use topic ids in all versions.
+    private static final int FETCH_IDS_SINCE = 13;
+
     private final Function<ListenerRole, Authorizer> authorizers;
 
     /// By the role of the listener at which a client asks; empty where no authorizer may block.
@@ -210,6 +213,7 @@ public final class Authorization {
             Api<Q, R> api, RequestContext context, Q message) {
         return new FetchAccess(
                 request(ListenerRole.BROKER, api, context, message),
+                api.key() == ApiKey.FETCH ? FETCH_IDS_SINCE : 0,
                 authorizers.apply(ListenerRole.BROKER).changes(),
                 asides.get(ListenerRole.BROKER));
     }

@@ -46,7 +46,7 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         R refusal = checked.refusal();
         if (refusal == null) {
             handler.handle(
-                    context,
+                    context.authorizedAgainst(checked.cluster().image()),
                     request,
                     checked.isWhole() ? reply : completed(context, request, checked, reply));
         } else if (failure(request, context.apiVersion()) == null) {

@@ -174,11 +174,18 @@ public final class CheckedRequest<Q extends Message, R extends Message> {
         return allowed;
     }
 
-    /// The name of a topic that was given by name or by id; null when there is no such id.
-    @Nullable String topicName(Uuid id, @Nullable String name) {
-        if (id.isZero()) {
-            return name;
-        }
+    /// The name of a topic in a request whose version decides whether topics are identified by name
+    /// or by id. Null for an unknown id, including the zero id; see [#topicName(Uuid)].
+    ///
+    /// @param idsSince first version that uses ids
+    @Nullable String topicName(int idsSince, Uuid id, String name) {
+        return version >= idsSince ? topicName(id) : name;
+    }
+
+    /// The name of the topic with this id, or null if the id is unknown. An unknown id cannot be
+    /// authorized. Handlers on a broker keep it unknown with [RequestContext#mayResolve]; a rule
+    /// for any other destination must remove it from the request.
+    @Nullable String topicName(Uuid id) {
         TopicImage topic = cluster.image().topics().topic(id);
         return topic == null ? null : topic.name();
     }

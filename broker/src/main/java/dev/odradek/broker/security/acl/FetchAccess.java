@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// nothing. Each is asked once, however many partitions it has.
 final class FetchAccess implements FetchRights {
     private final CheckedRequest<?, ?> request;
+    private final int topicIdsSince;
     private final long changes;
     private final @Nullable Aside aside;
 
@@ -25,8 +26,11 @@ final class FetchAccess implements FetchRights {
     /// What was to be known last, and is not.
     private @Nullable String missing;
 
+    /// @param topicIdsSince first version of the request that identifies topics by id
     /// @param aside asks the authorizer; null when that answers at once
-    FetchAccess(CheckedRequest<?, ?> request, long changes, @Nullable Aside aside) {
+    FetchAccess(
+            CheckedRequest<?, ?> request, int topicIdsSince, long changes, @Nullable Aside aside) {
+        this.topicIdsSince = topicIdsSince;
         this.request = request;
         this.changes = changes;
         this.aside = aside;
@@ -41,7 +45,7 @@ final class FetchAccess implements FetchRights {
     public ErrorCode refusal(FetchKey partition, boolean isFollower) {
         String name = resource(partition, isFollower);
         if (name == null) {
-            return ErrorCode.NONE;
+            return ErrorCode.UNKNOWN_TOPIC_ID;
         }
         ErrorCode answer = known.get(name);
         if (answer == null && aside == null) {
@@ -82,11 +86,11 @@ final class FetchAccess implements FetchRights {
         }
     }
 
-    /// What a fetcher needs rights to; null for a topic that nobody knows.
+    /// The resource on which a fetcher needs permission; null for an unknown topic id.
     private @Nullable String resource(FetchKey partition, boolean isFollower) {
         return isFollower
                 ? ResourceType.CLUSTER_NAME
-                : request.topicName(partition.topicId(), partition.topic());
+                : request.topicName(topicIdsSince, partition.topicId(), partition.topic());
     }
 
     /// @param names one for each partition

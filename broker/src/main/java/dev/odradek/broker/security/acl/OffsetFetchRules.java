@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 /// Rules about the topics whose offsets groups have committed.
 final class OffsetFetchRules {
     static final int MANY_GROUPS_SINCE = 8;
+    private static final int TOPIC_IDS_SINCE = 10;
 
     private OffsetFetchRules() {}
 
@@ -50,7 +51,7 @@ final class OffsetFetchRules {
             }
             List<OffsetFetchResponseTopics> refused = new ArrayList<>();
             topics.removeIf(topic -> {
-                String name = request.topicName(topic.topicId(), topic.name());
+                String name = request.topicName(TOPIC_IDS_SINCE, topic.topicId(), topic.name());
                 if (name == null || request.may(DESCRIBE, TOPIC, name)) {
                     return false;
                 }

@@ -115,6 +115,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: Kafka 4.3.1 KafkaApis, ControllerApis, AclApis, AuthHelper.
 final class Rules {
+    private static final int PRODUCE_IDS_SINCE = 13;
+    private static final int OFFSET_COMMIT_IDS_SINCE = 10;
     private static final int FROM_BROKERS_SINCE = 4;
     private static final int COORDINATOR_KEYS_SINCE = 4;
     private static final int SHARE_COORDINATORS_SINCE = 6;
@@ -146,7 +148,8 @@ final class Rules {
                         WRITE,
                         TOPIC,
                         ProduceRequest::topicData,
-                        (asked, topic) -> asked.topicName(topic.topicId(), topic.name()),
+                        (asked, topic) ->
+                                asked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
                         ProduceResponse::responses));
         // A session reads partitions that its request does not name: FetchAccess is asked of each.
         at(
@@ -280,7 +283,9 @@ final class Rules {
                         READ,
                         TOPIC,
                         OffsetCommitRequest::topics,
-                        (asked, topic) -> asked.topicName(topic.topicId(), topic.name()),
+                        (asked, topic) ->
+                                asked.topicName(
+                                        OFFSET_COMMIT_IDS_SINCE, topic.topicId(), topic.name()),
                         OffsetCommitResponse::topics));
         at(
                 BROKER,
@@ -544,7 +549,8 @@ final class Rules {
                 CONTROLLER,
                 Apis.DELETE_TOPICS,
                 orOnCluster(DELETE, elsewhere(DESCRIBE, TOPIC, Effect.EACH)),
-                orOnCluster(DELETE, Rule.of(DELETE, TOPIC, Effect.EACH, TopicRules::delete)));
+                orOnCluster(
+                        DELETE, Rule.of(DELETE, TOPIC, Effect.EACH, TopicDeletionRules::check)));
         at(
                 CONTROLLER,
                 Apis.CREATE_PARTITIONS,

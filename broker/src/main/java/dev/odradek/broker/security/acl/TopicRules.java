@@ -1,20 +1,15 @@
 package dev.odradek.broker.security.acl;
 
 import static dev.odradek.metadata.AclOperation.CREATE;
-import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
 import dev.odradek.wire.message.CreateTopicsResponse.CreatableTopicResult;
-import dev.odradek.wire.message.DeleteTopicsRequest;
-import dev.odradek.wire.message.DeleteTopicsResponse;
-import dev.odradek.wire.message.DeleteTopicsResponse.DeletableTopicResult;
 import dev.odradek.wire.message.DescribeTopicPartitionsRequest;
 import dev.odradek.wire.message.DescribeTopicPartitionsResponse;
 import dev.odradek.wire.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
@@ -54,12 +49,7 @@ final class TopicRules {
                 });
             });
         } else {
-            request.foresee(
-                    DESCRIBE,
-                    TOPIC,
-                    Purpose.ACCESS,
-                    topics,
-                    topic -> request.topicName(topic.topicId(), topic.name()));
+            request.foresee(DESCRIBE, TOPIC, Purpose.ACCESS, topics, topic -> name(request, topic));
             takeOut(request, topics, name -> request.may(DESCRIBE, TOPIC, name));
         }
     }
@@ -78,6 +68,11 @@ final class TopicRules {
         }
     }
 
+    /// Null for an unknown id.
+    private static @Nullable String name(CheckedRequest<?, ?> request, MetadataRequestTopic topic) {
+        return topic.topicId().isZero() ? topic.name() : request.topicName(topic.topicId());
+    }
+
     private static boolean exists(CheckedRequest<?, ?> request, String name) {
         return request.cluster().image().topics().topic(name) != null;
     }
@@ -88,7 +83,7 @@ final class TopicRules {
             Predicate<String> isAllowed) {
         Set<MetadataResponseTopic> refused = new LinkedHashSet<>();
         topics.removeIf(topic -> {
-            String name = request.topicName(topic.topicId(), topic.name());
+            String name = name(request, topic);
             if (name == null || isAllowed.test(name)) {
                 return false;
             }
@@ -176,49 +171,5 @@ final class TopicRules {
                 }
             }
         });
-    }
-
-    // DeleteTopics.
-
-    static void delete(CheckedRequest<DeleteTopicsRequest, DeleteTopicsResponse> request) {
-        List<DeletableTopicResult> refused = new ArrayList<>();
-        request.message()
-                .topicNames()
-                .removeIf(name -> {
-                    boolean isRefused = !mayDelete(request, name);
-                    if (isRefused) {
-                        refused.add(refusal(name, Uuid.ZERO));
-                    }
-                    return isRefused;
-                });
-        request.message()
-                .topics()
-                .removeIf(topic -> {
-                    String given = topic.name();
-                    String name = request.topicName(topic.topicId(), given);
-                    if (name == null
-                            || (given == null
-                                    ? request.may(DELETE, TOPIC, name)
-                                    : mayDelete(request, name))) {
-                        return false;
-                    }
-                    boolean isKnown =
-                            given != null || request.may(DESCRIBE, TOPIC, name, Purpose.FILTER);
-                    refused.add(refusal(isKnown ? name : null, topic.topicId()));
-                    return true;
-                });
-        if (!refused.isEmpty()) {
-            request.onResponse(response -> response.responses().addAll(refused));
-        }
-    }
-
-    /// Of a topic that does not exist only those hear who may describe it.
-    private static boolean mayDelete(CheckedRequest<?, ?> request, String name) {
-        return request.may(DESCRIBE, TOPIC, name)
-                && (!exists(request, name) || request.may(DELETE, TOPIC, name));
-    }
-
-    private static DeletableTopicResult refusal(@Nullable String name, Uuid id) {
-        return new DeletableTopicResult().name(name).topicId(id).errorCode(REFUSED);
     }
 }
