@@ -108,6 +108,7 @@ final class Server {
     private final ControllerClient controllerClient;
     private final @Nullable BrokerServer broker;
     private final NodeConsole console;
+    private final long startMs;
 
     /// Opens everything; nothing is served and nobody is told before [#start()].
     ///
@@ -120,6 +121,7 @@ final class Server {
             NodeDirectories directories,
             Consumer<Throwable> onStorageLost)
             throws IOException, BindFailedException {
+        this.startMs = environment.clock().wallMs();
         this.features = new NodeFeatures(config);
         var coldReads = new ColdReads(environment.tasks().pool("cold-read", ColdReads.THREADS));
         var dispatcher = new RequestDispatcher();
@@ -364,7 +366,7 @@ final class Server {
         BrokerConfig config = shared.config();
         MetadataQuorum quorum = metadata.quorum();
         var node = new NodeMetrics(metrics, this::image, clock);
-        node.addVersion(config.nodeId(), VERSION, COMMIT);
+        node.addVersion(config.nodeId(), VERSION, COMMIT, startMs);
         node.addFeatures(features.supported(), quorum::kraftVersion);
         node.addMetadata(
                 () -> quorum.leader().leaderId(),

@@ -23,14 +23,12 @@ public final class NodeMetrics {
     private final Metrics metrics;
     private final Supplier<ClusterImage> cluster;
     private final Clock clock;
-    private final long startMs;
 
     /// @param cluster what this node has applied
     public NodeMetrics(Metrics metrics, Supplier<ClusterImage> cluster, Clock clock) {
         this.metrics = metrics;
         this.cluster = cluster;
         this.clock = clock;
-        this.startMs = clock.wallMs();
     }
 
     /// @param role `KafkaServer` or `ControllerServer`
@@ -44,18 +42,25 @@ public final class NodeMetrics {
         }
     }
 
-    public void addVersion(int nodeId, String version, String commit) {
+    /// @param startMs when the node started; metrics are added much later, on the first read
+    public void addVersion(int nodeId, String version, String commit, long startMs) {
         String type = "kafka.server:type=app-info";
         String id = Integer.toString(nodeId);
         metrics.add(
-                type + ",id=" + id, info("Version", version, "StartTimeMs", "CommitId", commit));
-        var named = info("version", version, "start-time-ms", "commit-id", commit);
+                type + ",id=" + id,
+                info("Version", version, "StartTimeMs", startMs, "CommitId", commit));
+        var named = info("version", version, "start-time-ms", startMs, "commit-id", commit);
         metrics.add(type, named);
         metrics.add(type + ",client-id=" + id, named);
     }
 
-    private Metric info(
-            String versionKey, String version, String startKey, String commitKey, String commit) {
+    private static Metric info(
+            String versionKey,
+            String version,
+            String startKey,
+            long startMs,
+            String commitKey,
+            String commit) {
         Map<String, Supplier<?>> values = new LinkedHashMap<>();
         values.put(startKey, () -> startMs);
         values.put(commitKey, () -> commit);

@@ -5,6 +5,8 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.security.quota.ClientQuotas;
 import dev.odradek.broker.security.quota.ClientUse;
 import dev.odradek.broker.security.quota.QuotaKind;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +38,14 @@ public final class QuotaGauges {
         }
     }
 
+    /// A user name as Kafka writes it in quota metrics: percent-encoded, including spaces and
+    /// asterisks. Client ids are not encoded. Source: Kafka Sanitizer, ClientQuotaManager.
+    private static String sanitized(String user) {
+        return URLEncoder.encode(user, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A");
+    }
+
     /// Whom a quota is for, as names tell it.
     private enum Form {
         USER(",user=*"),
@@ -48,8 +58,9 @@ public final class QuotaGauges {
             this.keys = keys;
         }
 
+        /// @param user value of the `user` key
         /// @return the values of the keys; null when the quota is for others
-        @Nullable List<String> values(ClientUse use) {
+        @Nullable List<String> values(ClientUse use, String user) {
             boolean fits =
                     use.user().isEmpty() == (this == CLIENT_ID)
                             && use.clientId().isEmpty() == (this == USER);
@@ -57,9 +68,9 @@ public final class QuotaGauges {
                 return null;
             }
             return switch (this) {
-                case USER -> List.of(use.user());
+                case USER -> List.of(user);
                 case CLIENT_ID -> List.of(use.clientId());
-                case BOTH -> List.of(use.user(), use.clientId());
+                case BOTH -> List.of(user, use.clientId());
             };
         }
     }
@@ -103,7 +114,9 @@ public final class QuotaGauges {
         private Map<List<String>, Metric> look() {
             Map<List<String>, Metric> metrics = new HashMap<>();
             for (ClientUse use : quotas.uses(kind)) {
-                List<String> names = form.values(use);
+                // The tags of a ClientQuotaCallback are used as it returns them.
+                String user = quotas.areAsked() ? use.user() : sanitized(use.user());
+                List<String> names = form.values(use, user);
                 if (names != null) {
                     metrics.put(names, metric(use));
                 }

@@ -86,14 +86,15 @@ final class ClientInstances {
     synchronized Admission admit(RequestContext context, PushTelemetryRequest request) {
         Uuid id = request.clientInstanceId();
         if (id.isZero() || id.equals(Uuid.METADATA_TOPIC)) {
-            return new Admission(ErrorCode.INVALID_REQUEST, null, 0);
+            return new Admission(ErrorCode.INVALID_REQUEST, null, 0, List.of());
         }
         long nowMs = clock.monotonicMs();
         ClientInstance instance = instance(id, context, nowMs);
         ErrorCode error = judge(instance, request, nowMs);
         instance.answered(error);
         instance.terminating(request.terminating());
-        return new Admission(error, instance.client, instance.wanted().intervalMs());
+        Subscriptions.Wanted wanted = instance.wanted();
+        return new Admission(error, instance.client, wanted.intervalMs(), wanted.metrics());
     }
 
     private ErrorCode judge(ClientInstance instance, PushTelemetryRequest request, long nowMs) {

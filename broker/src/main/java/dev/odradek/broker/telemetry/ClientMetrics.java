@@ -153,8 +153,12 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         return true;
     }
 
+    /// Pushing needs no permission, so only metrics that a subscription requests are kept.
     private void keep(Push push, Admission admission) {
-        List<MetricsReader.Point> points = MetricsReader.read(push.metrics());
+        List<MetricsReader.Point> points =
+                MetricsReader.read(push.metrics()).stream()
+                        .filter(point -> admission.isRequested(point.name()))
+                        .toList();
         PushingClient client = admission.client();
         if (client != null) {
             values.put(client, points, ClientInstance.keptMs(push.intervalMs()));

@@ -251,4 +251,32 @@ class ClientMetricsTest {
                 .hasSizeBetween(5, 25);
         assertThat(values()).hasSizeGreaterThan(25);
     }
+
+    @Test
+    void keepsOnlyMetricsThatASubscriptionRequests() {
+        world.subscribe(clients, "all", Map.of("metrics", "producer.,consumer.lag"));
+
+        ErrorCode error =
+                push(
+                        ask(context, Uuid.ZERO),
+                        metrics(
+                                gauge("producer.rate", 1),
+                                gauge("consumer.lag.max", 2),
+                                gauge("consumer.rate", 3)));
+
+        assertThat(error).isEqualTo(ErrorCode.NONE);
+        assertThat(values())
+                .extracting(ClientMetric::name)
+                .containsExactlyInAnyOrder("producer.rate", "consumer.lag.max");
+    }
+
+    @Test
+    void keepsNothingFromAClientThatNoSubscriptionMatches() {
+        world.subscribe(clients, "all", Map.of("metrics", "*", "match", "client_id=other"));
+
+        assertThat(push(ask(context, Uuid.ZERO), metrics(gauge("unrequested", 1))))
+                .isEqualTo(ErrorCode.NONE);
+
+        assertThat(values()).isEmpty();
+    }
 }

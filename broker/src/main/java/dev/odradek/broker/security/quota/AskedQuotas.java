@@ -6,6 +6,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.wire.Principal;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -156,9 +157,16 @@ public final class AskedQuotas implements AutoCloseable {
         }
     }
 
+    /// Kafka's own tags keep their place in metric names; any other set of tags stands in for the
+    /// user.
     private static SharedQuota shared(QuotaKind kind, PluggedQuotas.Limit limit) {
-        String sharedBy = new TreeMap<>(limit.sharedBy()).toString();
-        return new SharedQuota(kind, sharedBy, "", limit.perSecond());
+        Map<String, String> others = new TreeMap<>(limit.sharedBy());
+        String user = Objects.requireNonNullElse(others.remove("user"), "");
+        String clientId = Objects.requireNonNullElse(others.remove("client-id"), "");
+        return others.isEmpty() && !(user.isEmpty() && clientId.isEmpty())
+                ? new SharedQuota(kind, user, clientId, limit.perSecond())
+                : new SharedQuota(
+                        kind, new TreeMap<>(limit.sharedBy()).toString(), "", limit.perSecond());
     }
 
     /// How many clients are remembered; for tests.

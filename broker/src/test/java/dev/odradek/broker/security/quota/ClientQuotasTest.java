@@ -11,6 +11,9 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
+import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.QuotaGauges;
 import dev.odradek.controller.ControllerContext;
 import dev.odradek.controller.MutationQuota;
 import dev.odradek.sim.SimClock;
@@ -32,6 +35,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.common.utils.Sanitizer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -283,5 +287,26 @@ class ClientQuotasTest {
         assertThat(quota.throttleTimeMs()).isEqualTo(5_000);
         assertThat(quota.take(2).isFailure()).isFalse();
         assertThat(quota.throttleTimeMs()).isEqualTo(6_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"alice", "CN=app,O=Shop Inc", "a+b*c@EXAMPLE.COM", "m\u00fcller/host_1~%"})
+    void mbeansWriteUsersAndClientIdsAsKafkaDoes(String user) {
+        String clientId = "app:1*";
+        broker.state().principal(new Principal("User", user));
+        set.set(user, clientId, QuotaKind.PRODUCE, QUOTA);
+        produce(clientId, BATCH_BYTES);
+        var metrics = new Metrics();
+        QuotaGauges.add(metrics, quotas, clock);
+        var reader = new MetricReader(metrics);
+
+        String bean =
+                "kafka.server:type=Produce,user="
+                        + Sanitizer.jmxSanitize(Sanitizer.sanitize(user))
+                        + ",client-id="
+                        + Sanitizer.jmxSanitize(clientId);
+        assertThat(reader.names("kafka.server:type=Produce,*")).containsExactly(bean);
+        assertThat(reader.read(bean, "byte-rate")).isNotNull();
     }
 }
