@@ -189,6 +189,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {
+        result.allowSplit();
         offsets.onTopicsDeleted(deleted, result);
         share.onTopicsDeleted(deleted.values(), result);
     }
@@ -270,6 +271,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             DeleteGroupsRequest request,
             ResponseFuture<DeleteGroupsResponse> future,
             CoordinatorResult result) {
+        result.allowSplit();
         share.forget(
                 request.groupsNames(),
                 future,
@@ -289,7 +291,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                             : errors.getOrDefault(groupId, group.checkDelete());
             if (group != null && error == ErrorCode.NONE) {
                 offsets.deleteAll(groupId, result);
-                group.tombstones().forEach(result::append);
+                result.appendTogether(group.tombstones());
                 group.onDelete(result);
             }
             response.results()

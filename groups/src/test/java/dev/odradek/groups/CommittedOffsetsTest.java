@@ -40,7 +40,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CommittedOffsetsTest {
-    private final GroupScenario scenario = new GroupScenario();
+    private final GroupScenario scenario = GroupScenario.withTopic();
 
     private static ErrorCode error(OffsetCommitResponse response) {
         return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
@@ -234,8 +234,8 @@ class CommittedOffsetsTest {
         scenario.decide(
                 (groups, result) -> groups.onTopicsDeleted(Map.of("t", new Uuid(9, 9)), result));
         assertThat(scenario.committedOffset()).isEqualTo(5);
-        scenario.decide(
-                (groups, result) -> groups.onTopicsDeleted(Map.of("t", new Uuid(1, 2)), result));
+        scenario.decide((groups, result) ->
+                groups.onTopicsDeleted(Map.of("t", ScenarioTopics.id("t")), result));
 
         assertThat(scenario.committedOffset()).isEqualTo(-1);
     }
@@ -330,6 +330,7 @@ class CommittedOffsetsTest {
                             new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
             var undo = new UndoLog();
             var topics = new ScenarioTopics();
+            topics.put("t", 1);
             var timers =
                     new CoordinatorTimer() {
                         @Override

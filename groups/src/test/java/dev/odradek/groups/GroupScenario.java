@@ -22,7 +22,6 @@ import dev.odradek.groups.streams.StreamsSettings;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
-import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.DeleteGroupsRequest;
@@ -196,6 +195,13 @@ public final class GroupScenario {
         }
         shard.loaded(nowMs(), log.size(), log.size());
         flush();
+    }
+
+    /// A scenario with the topic t, which [#commitRequest] commits for.
+    public static GroupScenario withTopic() {
+        var scenario = new GroupScenario();
+        scenario.topics().put("t", 4);
+        return scenario;
     }
 
     /// From now on this holds for streams groups.
@@ -444,7 +450,7 @@ public final class GroupScenario {
         var topic =
                 new OffsetCommitRequest.OffsetCommitRequestTopic()
                         .name("t")
-                        .topicId(new Uuid(1, 2));
+                        .topicId(ScenarioTopics.id("t"));
         topic.partitions()
                 .add(
                         new OffsetCommitRequest.OffsetCommitRequestPartition()
@@ -498,8 +504,14 @@ public final class GroupScenario {
 
     /// What another node would make of the log.
     public GroupScenario failover() {
-        return new GroupScenario(
-                Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL, log, topics, timers.nowMs());
+        return failover(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL);
+    }
+
+    /// Like [#failover()], to a node with these settings.
+    public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
+        var next = new GroupScenario(maxSize, migrationPolicy, log, topics, timers.nowMs());
+        next.membersMade = membersMade;
+        return next;
     }
 
     public static byte[] bytes(String text) {

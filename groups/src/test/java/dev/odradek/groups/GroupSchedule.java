@@ -47,7 +47,7 @@ final class GroupSchedule {
     }
 
     private final Random random;
-    private GroupScenario scenario = new GroupScenario();
+    private GroupScenario scenario = GroupScenario.withTopic();
     private final List<Member> members = new ArrayList<>();
     private final List<Reply<?>> replies = new ArrayList<>();
 

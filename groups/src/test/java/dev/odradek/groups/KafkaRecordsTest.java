@@ -6,6 +6,7 @@ import static dev.odradek.groups.GroupScenario.commitRequest;
 import static dev.odradek.groups.GroupScenario.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.EncodedRecord;
 import dev.odradek.wire.ErrorCode;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
 import org.apache.kafka.common.utils.LogContext;
@@ -52,7 +52,7 @@ class KafkaRecordsTest {
                 "so far",
                 nowMs,
                 expiresAtMs,
-                new Uuid(1, 2));
+                KafkaShard.kafkas(ScenarioTopics.id("t")));
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class TransactionalOffsetsTest {
     private static final long PRODUCER = 7;
 
-    private final GroupScenario scenario = new GroupScenario();
+    private final GroupScenario scenario = GroupScenario.withTopic();
 
     private Reply<TxnOffsetCommitResponse> commit(TxnOffsetCommitRequest request) {
         return scenario.askInTransaction(Apis.TXN_OFFSET_COMMIT, 3, PRODUCER, request);

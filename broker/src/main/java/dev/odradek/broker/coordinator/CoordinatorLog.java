@@ -2,8 +2,10 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.compress.Codec;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// A partition of an internal topic that this node leads, as a coordinator needs it. Goes with one
 /// leader epoch: once that is over, appends are rejected.
@@ -30,8 +32,12 @@ public interface CoordinatorLog {
     /// Below it everything is committed.
     long highWatermark();
 
-    /// The topic's `max.message.bytes`: the most that a batch may have.
+    /// The current size limit of a batch: the topic's `max.message.bytes`, or its `segment.bytes`
+    /// if that is smaller.
     int batchBytesMax();
+
+    /// The topic's current `compression.type`; null for `producer`.
+    @Nullable Codec codec();
 
     /// Appends one batch, with the demand for in-sync replicas that acks=all makes. Called by the
     /// coordinator's queue; must not call back into it.

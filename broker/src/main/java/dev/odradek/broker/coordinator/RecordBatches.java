@@ -1,52 +1,104 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.LogText;
+import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.EncodedRecord;
+import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.ValidationRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Records of a shard as batches that its log takes.
-final class RecordBatches {
-    /// What a record's own framing can add to key and value: length, attributes, timestamp and
-    /// offset deltas, two lengths, header count.
-    static final int RECORD_OVERHEAD_BYTES = 32;
+/// Packs the records of a shard into batches, within the current settings of its topic.
+///
+/// Threads: the shard's queue.
+final class RecordBatches implements BatchLimit {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordBatches.class);
 
-    /// What a batch has around its records.
-    static final int BATCH_OVERHEAD_BYTES = 128;
+    /// Upper bound of a record's framing: length, attributes, timestamp and offset deltas, two
+    /// lengths, header count.
+    private static final int RECORD_OVERHEAD_BYTES = 32;
+
+    /// Upper bound of a batch's header and the framing of its codec.
+    private static final int BATCH_OVERHEAD_BYTES = 128;
 
     /// Coordinators do not count what they write for a producer: they write it once.
     private static final int COORDINATOR_SEQUENCE = 0;
 
-    private RecordBatches() {}
+    /// Clients retry a rejected write at once, so the error is logged only this often per shard.
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// One batch of as many records as fit.
+    private final String topic;
+    private final CoordinatorLog log;
+    private final Codec coordinatorCodec;
+    private final Clock clock;
+    private long nextReportNanos;
+
+    /// @param coordinatorCodec applies unless the topic has a `compression.type` of its own
+    RecordBatches(String topic, CoordinatorLog log, Codec coordinatorCodec, Clock clock) {
+        this.topic = topic;
+        this.log = log;
+        this.coordinatorCodec = coordinatorCodec;
+        this.clock = clock;
+        nextReportNanos = clock.nanoTime();
+    }
+
+    @Override
+    public boolean surelyFits(List<EncodedRecord> records) {
+        return BATCH_OVERHEAD_BYTES + estimatedBytes(records) <= safeBytes();
+    }
+
+    /// The compressed size counts. It is measured only where the estimate leaves a doubt.
+    @Override
+    public boolean admits(Message firstKey, List<EncodedRecord> records) {
+        if (surelyFits(records)) {
+            return true;
+        }
+        long estimatedBytes = BATCH_OVERHEAD_BYTES + estimatedBytes(records);
+        int bytesMax = log.batchBytesMax();
+        // Compaction could not read a batch that decompresses to more.
+        boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(bytesMax);
+        long sizeBytes = isReadable ? build(records, null).readableBytes() : estimatedBytes;
+        if (sizeBytes > bytesMax) {
+            report(firstKey, records.size(), sizeBytes, bytesMax);
+        }
+        return sizeBytes <= bytesMax;
+    }
+
+    /// The end, exclusive, of the batch that begins at `from`: as many whole units as are sure to
+    /// fit, and at least one, which [#admits] has accepted.
     ///
-    /// @param from index of the first; always taken, whatever its size
-    /// @param bytesMax what the batch may have, before compression
-    /// @param transaction that the records are a part of; null for none
-    static Built build(
-            List<EncodedRecord> records,
-            int from,
-            int bytesMax,
-            Codec codec,
-            long timestampMs,
-            @Nullable TransactionalWrite transaction) {
-        int sizeBytes = BATCH_OVERHEAD_BYTES;
+    /// @param unitEnd gives the end of the unit that begins at an index
+    int batchEnd(List<EncodedRecord> records, int from, IntUnaryOperator unitEnd) {
+        long leftBytes = (long) safeBytes() - BATCH_OVERHEAD_BYTES;
         int until = from;
         while (until < records.size()) {
-            int next = records.get(until).sizeBytes() + RECORD_OVERHEAD_BYTES;
-            if (until > from && sizeBytes + next > bytesMax) {
+            int next = unitEnd.applyAsInt(until);
+            leftBytes -= estimatedBytes(records.subList(until, next));
+            if (until > from && leftBytes < 0) {
                 break;
             }
-            sizeBytes += next;
-            until++;
+            until = next;
         }
-        ByteBuf target = Unpooled.buffer(sizeBytes);
-        try (var builder = new RecordBatchBuilder(target, codec)) {
-            for (EncodedRecord record : records.subList(from, until)) {
+        return until;
+    }
+
+    /// @param transaction that the records are a part of; null for none
+    ByteBuf build(List<EncodedRecord> records, @Nullable TransactionalWrite transaction) {
+        long timestampMs = clock.wallMs();
+        ByteBuf batch =
+                Unpooled.buffer(Math.toIntExact(BATCH_OVERHEAD_BYTES + estimatedBytes(records)));
+        try (var builder = new RecordBatchBuilder(batch, codec())) {
+            for (EncodedRecord record : records) {
                 builder.append(timestampMs, record.key(), record.value());
             }
             if (transaction != null) {
@@ -58,9 +110,45 @@ final class RecordBatches {
             }
             builder.finish();
         }
-        return new Built(target, until);
+        return batch;
     }
 
-    /// @param until index of the first record that is not in it
-    record Built(ByteBuf batch, int until) {}
+    private Codec codec() {
+        Codec ofTopic = log.codec();
+        return ofTopic == null ? coordinatorCodec : ofTopic;
+    }
+
+    /// The uncompressed size that is sure to fit. A codec can enlarge incompressible data.
+    private int safeBytes() {
+        int bytesMax = log.batchBytesMax();
+        return codec().compression() == Compression.NONE ? bytesMax : bytesMax - bytesMax / 4;
+    }
+
+    private static long estimatedBytes(List<EncodedRecord> records) {
+        long bytes = 0;
+        for (EncodedRecord record : records) {
+            bytes += record.sizeBytes() + RECORD_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+
+    private void report(Message firstKey, int recordCount, long sizeBytes, int bytesMax) {
+        long nowNanos = clock.nanoTime();
+        if (nowNanos - nextReportNanos < 0) {
+            return;
+        }
+        nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
+        LOG.error(
+                "Cannot write to {}-{}: a batch of {} bytes with {} record(s), starting with {}, is"
+                        + " too large. The limit is {} bytes. Clients get UNKNOWN_SERVER_ERROR."
+                        + " Increase max.message.bytes of the topic {}, and segment.bytes if that is"
+                        + " smaller, or set its compression.type. No restart is needed",
+                topic,
+                log.partition(),
+                sizeBytes,
+                recordCount,
+                LogText.line(firstKey.toString()),
+                bytesMax,
+                topic);
+    }
 }

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Decisions that come one after another are written together: a decision leaves its records
 /// pending, and the task that writes them queues up behind the decisions that are waiting already.
-/// So a batch grows with the load, and a lone commit waits for nothing.
+/// So a batch grows with the load, and a lone commit waits for nothing. A batch ends between
+/// decisions, or where a decision allows it.
 @OwnedBy("coordinator queue")
 final class ShardDriver<S extends CoordinatorShard> {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDriver.class);
@@ -57,6 +58,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final CommitTimer commitTimer;
     private final ShardCore<S> shard;
     private final ShardTimers timers;
+    private final RecordBatches batches;
     private final Runnable onBroken;
     private final Runnable onWritten;
     private final BurstLog news;
@@ -98,10 +100,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         this.news = news;
         timers = new ShardTimers(queue, clock);
         var undo = new UndoLog();
-        int recordBytesMax =
-                log.batchBytesMax()
-                        - RecordBatches.BATCH_OVERHEAD_BYTES
-                        - RecordBatches.RECORD_OVERHEAD_BYTES;
+        batches = new RecordBatches(plan.type().topic(), log, plan.settings().compression(), clock);
         shard =
                 new ShardCore<>(
                         plan.newShard()
@@ -114,7 +113,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                         undo,
                         timers,
                         plan.codec(),
-                        new ShardCore.Limits(recordBytesMax, plan.settings().commitTimeoutMs()));
+                        new ShardCore.Limits(batches, plan.settings().commitTimeoutMs()));
     }
 
     CoordinatorLog log() {
@@ -412,15 +411,8 @@ final class ShardDriver<S extends CoordinatorShard> {
         int next = 0;
         long lastOffset = -1;
         while (next < records.size()) {
-            var built =
-                    RecordBatches.build(
-                            records,
-                            next,
-                            log.batchBytesMax(),
-                            plan.settings().compression(),
-                            clock.wallMs(),
-                            transaction);
-            switch (append(built.batch(), guard, 0)) {
+            int until = batches.batchEnd(records, next, shard::pendingUnitEnd);
+            switch (append(batches.build(records.subList(next, until), transaction), guard, 0)) {
                 case CoordinatorLog.Appended.At at -> lastOffset = at.lastOffset();
                 case CoordinatorLog.Appended.Rejected(var error) -> {
                     refused(error);
@@ -431,7 +423,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                     return;
                 }
             }
-            next = built.until();
+            next = until;
         }
         written(lastOffset);
     }

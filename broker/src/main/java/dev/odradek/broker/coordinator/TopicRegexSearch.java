@@ -25,8 +25,9 @@ final class TopicRegexSearch implements RegexResolver {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRegexSearch.class);
     private static final FailureLog bugs = new FailureLog(LOG);
 
-    /// A group's topics are written at once, and Apache Kafka reads batches of about this size.
-    private static final long NAMES_BYTES_MAX = 1_000_000;
+    /// Bounds the memory of one search. Whether the result fits into a batch is checked when it is
+    /// written.
+    private static final long NAMES_BYTES_MAX = 16_000_000;
 
     private final WorkerPool workers;
     private final Supplier<TopicsView> topics;

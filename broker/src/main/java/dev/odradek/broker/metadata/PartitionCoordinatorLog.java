@@ -11,6 +11,7 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.compress.Codec;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,13 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
 
     @Override
     public int batchBytesMax() {
-        return partition.log().config().messages().bytesMax();
+        var config = partition.log().config();
+        return Math.min(config.messages().bytesMax(), config.segments().segmentBytes());
+    }
+
+    @Override
+    public @Nullable Codec codec() {
+        return partition.log().config().messages().codec();
     }
 
     @Override

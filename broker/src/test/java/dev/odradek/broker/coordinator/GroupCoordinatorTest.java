@@ -6,6 +6,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.TestConnection;
+import dev.odradek.broker.metadata.TestCluster;
+import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.request.DeleteGroupsHandler;
 import dev.odradek.broker.request.DescribeGroupsHandler;
 import dev.odradek.broker.request.ListGroupsHandler;
@@ -15,6 +17,8 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatResponse;
@@ -38,7 +42,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupCoordinatorTest {
     private static final int PARTITIONS = 50;
@@ -49,7 +56,17 @@ class GroupCoordinatorTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
-    private final CoordinatorRuntime<?> groups = TestGroups.open(config(), clock, tasks, 7);
+    private final CoordinatorRuntime<?> groups =
+            TestGroups.open(
+                    config(),
+                    clock,
+                    tasks,
+                    7,
+                    new TestCluster()
+                            .topic("t", new Uuid(1, 2))
+                            .partition(new Uuid(1, 2), 0, 1, List.of(1))
+                            .view()
+                            .image());
     private final Map<Integer, MemoryLog> logs = new HashMap<>();
 
     private static BrokerConfig config() {
@@ -285,22 +302,119 @@ class GroupCoordinatorTest {
         assertThat(fetch("g").topics()).isEmpty();
     }
 
+    private ErrorCode commitNow(OffsetCommitRequest request) {
+        var responses = commit(request);
+        tasks.runDue();
+        return error(responses.getFirst());
+    }
+
     @Test
-    void aShardIsLoadedAnewWhenOnlyAPartOfADecisionIsInTheLog() {
+    void batchesEndBetweenDecisions() {
         leadAll();
+        MemoryLog log = logOf("g").batchBytesMax(2_000);
+
+        for (int i = 0; i < 20; i++) {
+            commit(commitRequest("g", 7, i));
+        }
+        tasks.runDue();
+
+        assertThat(log.logEndOffset()).isEqualTo(140);
+        assertThat(log.recordCounts()).contains(14).allMatch(count -> count % 7 == 0);
+    }
+
+    @Test
+    void oversizedDecisionFailsAloneAndIsLoggedOnce() {
+        leadAll();
+        MemoryLog log = logOf("g").batchBytesMax(2_000);
+
+        try (var caught = new CaughtLog(RecordBatches.class.getName(), Level.SEVERE)) {
+            var small = commit(commitRequest("g", 2, 1));
+            assertThat(commitNow(commitRequest("g", 100, 2)))
+                    .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+            assertThat(commitNow(commitRequest("g", 100, 3)))
+                    .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+
+            assertThat(error(small.getFirst())).isEqualTo(ErrorCode.NONE);
+            assertThat(caught.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("OffsetCommitKey", "2000 bytes")
+                    .contains("Increase max.message.bytes of the topic __consumer_offsets");
+        }
+        assertThat(log.recordCounts()).containsExactly(2);
+        assertThat(fetch("g").topics().getFirst().partitions())
+                .extracting(p -> p.committedOffset())
+                .containsExactly(1L, 1L);
+    }
+
+    @Test
+    void changedBatchLimitAppliesAtOnce() {
+        leadAll();
+        OffsetCommitRequest large = commitRequest("g", 20_000, 1);
+        assertThat(commitNow(large)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+
+        logOf("g").batchBytesMax(8_000_000);
+
+        assertThat(commitNow(large)).isEqualTo(ErrorCode.NONE);
+        assertThat(logOf("g").recordCounts()).containsExactly(20_000);
+    }
+
+    @Test
+    void batchLimitAppliesToTheCompressedSize() {
+        leadAll();
+        logOf("g").batchBytesMax(2_000).codec(Codec.of(Compression.GZIP));
+
+        assertThat(commitNow(commitRequest("g", 100, 1))).isEqualTo(ErrorCode.NONE);
+        assertThat(commitNow(commitRequest("g", 5_000, 2)))
+                .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+
+        assertThat(logOf("g").recordCounts()).containsExactly(100);
+        failover("g", 2_000);
+        tasks.runDue();
+        assertThat(fetch("g").topics().getFirst().partitions()).hasSize(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"group deleted", "topic deleted", "expired"})
+    void deletionOfManyOffsetsSpansSeveralBatches(String cause) {
+        leadAll();
+        commitNow(commitRequest("g", 500, 1).retentionTimeMs(1));
+        MemoryLog log = logOf("g").batchBytesMax(2_000);
+
+        switch (cause) {
+            case "group deleted" ->
+                    ask(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
+            case "topic deleted" -> groups.onTopicsDeleted(Map.of("t", new Uuid(1, 2)));
+            default -> tasks.runForMs(600_001);
+        }
+        tasks.runDue();
+
+        assertThat(log.recordCounts()).hasSizeGreaterThan(3);
+        failover("g", 2_000);
+        tasks.runDue();
+        assertThat(fetch("g").topics()).isEmpty();
+    }
+
+    @Test
+    void reloadsShardWhenOnlySomeBatchesOfAWriteAreInTheLog() {
+        leadAll();
+        commit(commitRequest("g", 100, 5));
+        tasks.runDue();
         failover("g", 1000);
         tasks.runDue();
         logOf("g").reject(1, ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        var answers = commit(commitRequest("g", 100, 5));
+        var answers =
+                ask(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
         tasks.runDue();
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(ErrorCode.of(answers.getFirst().results().getFirst().errorCode()))
+                .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         logOf("g").reject(0, null);
         tasks.runForMs(RELOAD_MS);
 
         // Memory says what the log says.
         int written = logOf("g").recordCounts().getFirst();
-        assertThat(fetch("g").topics().getFirst().partitions()).hasSize(written);
+        assertThat(fetch("g").topics().getFirst().partitions()).hasSize(100 - written);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class MemoryLog implements CoordinatorLog {
     private boolean commits = true;
     private int appendsAllowed = Integer.MAX_VALUE;
     private int batchBytesMax = 1_000_000;
+    private @Nullable Codec codec;
     private @Nullable ErrorCode rejection;
     private @Nullable Error broken;
 
@@ -61,6 +63,16 @@ final class MemoryLog implements CoordinatorLog {
     MemoryLog batchBytesMax(int value) {
         batchBytesMax = value;
         return this;
+    }
+
+    /// Sets the topic's `compression.type`.
+    void codec(Codec value) {
+        codec = value;
+    }
+
+    @Override
+    public @Nullable Codec codec() {
+        return codec;
     }
 
     /// Of each append.
@@ -112,6 +124,9 @@ final class MemoryLog implements CoordinatorLog {
         var view = new RecordBatchView().wrap(copy, copy.readerIndex());
         if (!view.isCrcValid() || view.sizeBytes() != copy.readableBytes()) {
             throw new AssertionError("not one whole batch");
+        }
+        if (view.sizeBytes() > batchBytesMax) {
+            return new Appended.Rejected(ErrorCode.MESSAGE_TOO_LARGE);
         }
         view.baseOffset(endOffset);
         view.partitionLeaderEpoch(leaderEpoch);

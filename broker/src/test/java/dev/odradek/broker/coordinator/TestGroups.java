@@ -8,21 +8,30 @@ import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.RangeAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;
 import dev.odradek.groups.sharestate.NoShareStates;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// A group coordinator in a cluster without topics.
+/// A group coordinator in a cluster whose topics never change.
 public final class TestGroups {
     private TestGroups() {}
 
     public static CoordinatorRuntime<GroupCoordinatorShard> open(
             BrokerConfig config, SimClock clock, SimTasks tasks, long seed) {
+        return open(config, clock, tasks, seed, ClusterImage.EMPTY);
+    }
+
+    public static CoordinatorRuntime<GroupCoordinatorShard> open(
+            BrokerConfig config, SimClock clock, SimTasks tasks, long seed, ClusterImage image) {
+        var groupTopics = new GroupTopics();
+        groupTopics.onImage(new ImageDelta(image), image);
         var cluster =
                 new GroupCoordinator.Cluster(
-                        new GroupTopics(),
+                        groupTopics,
                         _ -> ConsumerGroupConfig.of(config, Map.of()),
                         _ -> ConsumerGroupConfig.ofShareGroup(config, Map.of()),
                         (_, topics) -> topics,

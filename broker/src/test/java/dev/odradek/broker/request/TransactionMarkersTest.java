@@ -80,7 +80,8 @@ class TransactionMarkersTest {
                     ScriptedCoordinator.config(Map.of("offsets.topic.num.partitions", "1")),
                     clock,
                     tasks,
-                    3);
+                    3,
+                    cluster.view().image());
     private TestLogs logs;
     private Partition led;
     private Partition offsets;

@@ -22,6 +22,12 @@ public record CommittedOffset(
         long recordOffset) {
     static final long NEVER = -1;
 
+    /// Whether the offset may have been committed for the topic with this id. Offsets without a
+    /// topic id match every topic.
+    boolean matches(Uuid id) {
+        return topicId.isZero() || topicId.equals(id);
+    }
+
     static CommittedOffset of(OffsetCommitValue value, long recordOffset) {
         return new CommittedOffset(
                 value.offset(),

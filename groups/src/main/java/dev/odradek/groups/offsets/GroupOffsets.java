@@ -24,10 +24,12 @@ import dev.odradek.wire.message.OffsetFetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +73,8 @@ public final class GroupOffsets {
         this.events = events;
         offsets = new OffsetTable(undo);
         transactions = new OpenTransactions(undo);
-        offsetCommit = new OffsetCommit(settings);
-        offsetFetch = new OffsetFetch(offsets, transactions);
+        offsetCommit = new OffsetCommit(settings, topicIds);
+        offsetFetch = new OffsetFetch(offsets, transactions, topicIds);
     }
 
     /// Takes in a commit.
@@ -122,6 +124,7 @@ public final class GroupOffsets {
     }
 
     public void onLoaded(CoordinatorResult result) {
+        deleteOrphans(result);
         result.schedule(EXPIRY, settings.retentionCheckMs());
     }
 
@@ -266,6 +269,7 @@ public final class GroupOffsets {
         if (error != ErrorCode.NONE || group == null) {
             return response.errorCode(error.code());
         }
+        result.allowSplit();
         for (var topic : request.topics()) {
             var topicResponse =
                     new OffsetDeleteResponse.OffsetDeleteResponseTopic().name(topic.name());
@@ -308,6 +312,7 @@ public final class GroupOffsets {
     public void deleteAll(String groupId, CoordinatorResult result) {
         Set<TopicPartition> partitions = new LinkedHashSet<>(offsets.of(groupId).keySet());
         partitions.addAll(transactions.partitions(groupId));
+        result.allowSplit();
         partitions.forEach(p -> result.append(OffsetRecords.tombstone(groupId, p)));
     }
 
@@ -315,19 +320,37 @@ public final class GroupOffsets {
     ///
     /// @param deleted id by name; offsets committed under another id of the same name stay
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {
-        deleteOf(offsets, deleted, result);
-        transactions.tables().forEach(table -> deleteOf(table, deleted, result));
+        deleteIf(
+                (topic, offset) -> {
+                    Uuid id = deleted.get(topic);
+                    return id != null && offset.matches(id);
+                },
+                result);
+    }
+
+    /// Deletes the offsets of topics whose deletion this shard missed: it had no leader or was
+    /// loading then, or could not write the tombstones. A broker leads a shard only once its
+    /// metadata is newer than every commit in the log, so a missing topic is a deleted one.
+    private void deleteOrphans(CoordinatorResult result) {
+        deleteIf(
+                (topic, offset) -> {
+                    Uuid id = topicIds.apply(topic);
+                    return id.isZero() || !offset.matches(id);
+                },
+                result);
     }
 
     /// Deletes what has expired, and the groups that are empty and have nothing left.
     public void onExpiry(CoordinatorResult result) {
+        result.allowSplit();
         for (Group group : directory.all()) {
             boolean isBare = expire(group, result);
             if (isBare && group.isEmpty() && group.expires()) {
-                group.tombstones().forEach(result::append);
+                result.appendTogether(group.tombstones());
                 group.onDelete(result);
             }
         }
+        deleteOrphans(result);
         result.schedule(EXPIRY, settings.retentionCheckMs());
     }
 
@@ -364,18 +387,32 @@ public final class GroupOffsets {
         return nowMs - sinceMs >= settings.retentionMs();
     }
 
-    private static void deleteOf(
-            OffsetTable table, Map<String, Uuid> deleted, CoordinatorResult result) {
-        Collection<String> groupIds = table.groupIds();
+    /// A tombstone also deletes a partition's offsets in open transactions, so it is written only
+    /// if all of them are obsolete.
+    ///
+    /// @param isObsolete tests an offset together with the name of its topic
+    private void deleteIf(
+            BiPredicate<String, CommittedOffset> isObsolete, CoordinatorResult result) {
+        result.allowSplit();
+        var groupIds = new LinkedHashSet<>(offsets.groupIds());
+        groupIds.addAll(transactions.groupIds());
         for (String groupId : groupIds) {
-            table.of(groupId)
-                    .forEach((partition, offset) -> {
-                        var id = deleted.get(partition.topic());
-                        if (id != null
-                                && (offset.topicId().isZero() || offset.topicId().equals(id))) {
-                            result.append(OffsetRecords.tombstone(groupId, partition));
-                        }
-                    });
+            var tables = new ArrayList<>(transactions.tables(groupId));
+            tables.add(offsets);
+            var obsolete = new LinkedHashMap<TopicPartition, Boolean>();
+            for (OffsetTable table : tables) {
+                table.of(groupId)
+                        .forEach((partition, offset) ->
+                                obsolete.merge(
+                                        partition,
+                                        isObsolete.test(partition.topic(), offset),
+                                        Boolean::logicalAnd));
+            }
+            obsolete.forEach((partition, isDeleted) -> {
+                if (isDeleted) {
+                    result.append(OffsetRecords.tombstone(groupId, partition));
+                }
+            });
         }
     }
 }

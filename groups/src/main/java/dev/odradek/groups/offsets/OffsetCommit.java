@@ -9,6 +9,7 @@ import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// OffsetCommit and TxnOffsetCommit by somebody who may: one record for each partition.
@@ -19,9 +20,11 @@ final class OffsetCommit {
     private static final long DEFAULT_RETENTION = -1;
 
     private final CommittedOffsetSettings settings;
+    private final Function<String, Uuid> topicIds;
 
-    OffsetCommit(CommittedOffsetSettings settings) {
+    OffsetCommit(CommittedOffsetSettings settings, Function<String, Uuid> topicIds) {
         this.settings = settings;
+        this.topicIds = topicIds;
     }
 
     OffsetCommitResponse commit(OffsetCommitRequest request, CoordinatorResult result) {
@@ -69,17 +72,17 @@ final class OffsetCommit {
             var topicResponse =
                     new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic().name(topic.name());
             response.topics().add(topicResponse);
+            Uuid topicId = topicIds.apply(topic.name());
             for (var asked : topic.partitions()) {
                 String metadata = asked.committedMetadata();
-                boolean tooLong = isTooLong(metadata);
-                ErrorCode error = tooLong ? ErrorCode.OFFSET_METADATA_TOO_LARGE : ErrorCode.NONE;
+                ErrorCode error = checkTransactional(topicId, metadata);
                 topicResponse
                         .partitions()
                         .add(
                                 new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition()
                                         .partitionIndex(asked.partitionIndex())
                                         .errorCode(error.code()));
-                if (!tooLong) {
+                if (error == ErrorCode.NONE) {
                     var committed =
                             new CommittedOffset(
                                     asked.committedOffset(),
@@ -87,7 +90,7 @@ final class OffsetCommit {
                                     metadata == null ? "" : metadata,
                                     result.nowMs(),
                                     CommittedOffset.NEVER,
-                                    Uuid.ZERO,
+                                    topicId,
                                     -1);
                     var partition = new TopicPartition(topic.name(), asked.partitionIndex());
                     result.append(OffsetRecords.commit(request.groupId(), partition, committed));
@@ -95,6 +98,14 @@ final class OffsetCommit {
             }
         }
         return response;
+    }
+
+    /// @param topicId [Uuid#ZERO] if the topic was deleted while the transaction was verified
+    private ErrorCode checkTransactional(Uuid topicId, @Nullable String metadata) {
+        if (topicId.isZero()) {
+            return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        return isTooLong(metadata) ? ErrorCode.OFFSET_METADATA_TOO_LARGE : ErrorCode.NONE;
     }
 
     private ErrorCode check(OffsetCommitRequestPartition asked) {

@@ -8,6 +8,7 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.LinkedHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// OffsetFetch by somebody who may.
@@ -17,8 +18,11 @@ final class OffsetFetch {
 
     private final OffsetTable offsets;
     private final OpenTransactions transactions;
+    private final Function<String, Uuid> topicIds;
 
-    OffsetFetch(OffsetTable offsets, OpenTransactions transactions) {
+    OffsetFetch(
+            OffsetTable offsets, OpenTransactions transactions, Function<String, Uuid> topicIds) {
+        this.topicIds = topicIds;
         this.offsets = offsets;
         this.transactions = transactions;
     }
@@ -72,12 +76,14 @@ final class OffsetFetch {
         for (var topic : topics) {
             var topicResponse = topic(topic.name(), topic.topicId());
             response.topics().add(topicResponse);
+            Uuid topicId =
+                    topic.topicId().isZero() ? topicIds.apply(topic.name()) : topic.topicId();
             for (int index : topic.partitionIndexes()) {
                 var partition = new TopicPartition(topic.name(), index);
                 CommittedOffset committed = offsets.get(groupId, partition);
                 if (requireStable && transactions.has(groupId, partition)) {
                     addUnstable(topicResponse, index);
-                } else if (committed != null && isOfAnother(committed, topic.topicId())) {
+                } else if (committed != null && isOfAnother(committed, topicId)) {
                     add(topicResponse, index, null);
                 } else {
                     add(topicResponse, index, committed);
@@ -91,6 +97,9 @@ final class OffsetFetch {
         var topics = new LinkedHashMap<String, OffsetFetchResponseTopics>();
         offsets.of(groupId)
                 .forEach((partition, committed) -> {
+                    if (isOfAnother(committed, topicIds.apply(partition.topic()))) {
+                        return;
+                    }
                     var topicResponse =
                             topics.computeIfAbsent(
                                     partition.topic(), name -> topic(name, Uuid.ZERO));
@@ -107,9 +116,7 @@ final class OffsetFetch {
 
     /// The topic that this was committed for is not the one that has its name now.
     private static boolean isOfAnother(CommittedOffset committed, Uuid topicId) {
-        return !committed.topicId().isZero()
-                && !topicId.isZero()
-                && !committed.topicId().equals(topicId);
+        return !topicId.isZero() && !committed.matches(topicId);
     }
 
     private static OffsetFetchResponseTopics topic(String name, Uuid topicId) {

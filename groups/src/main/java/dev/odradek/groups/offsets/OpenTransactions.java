@@ -100,7 +100,13 @@ final class OpenTransactions {
         return partitions;
     }
 
-    List<OffsetTable> tables() {
-        return List.copyOf(producers.view().values());
+    /// The groups with offsets in open transactions. A view; not to be held across a change.
+    Set<String> groupIds() {
+        return groups.view().keySet();
+    }
+
+    /// The open transactions that have offsets of the group.
+    List<OffsetTable> tables(String groupId) {
+        return List.copyOf(of(groupId).values());
     }
 }

@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /// What one decision of a shard results in: records, responses, timers. The decision fills it, and
 /// [ShardCore] acts on it afterwards.
+///
+/// The records are written in one batch, so that a crash or a failover keeps all of them or none. A
+/// decision whose records do not fit into a batch fails, unless it calls [#allowSplit].
 public final class CoordinatorResult {
     record Timer(TimerKey key, long delayMs) {
         static final long CANCELLED = -1;
     }
 
-    record Appended(CoordinatorRecord record, boolean isReplayed) {}
+    /// @param startsUnit whether a batch may end before this record
+    record Appended(CoordinatorRecord record, boolean isReplayed, boolean startsUnit) {}
 
     /// @param response null when the answer is `error`
     record Response<R>(ResponseFuture<R> future, @Nullable R response, ErrorCode error) {
@@ -31,6 +35,7 @@ public final class CoordinatorResult {
     private final List<Timer> timers = new ArrayList<>();
     private final List<CommitCallback> callbacks = new ArrayList<>();
     private final List<String> news = new ArrayList<>();
+    private boolean maySplit;
 
     CoordinatorResult(long nowMs) {
         this.nowMs = nowMs;
@@ -43,7 +48,27 @@ public final class CoordinatorResult {
 
     /// A record to write; the shard gets it by [CoordinatorShard#replay] when the decision is made.
     public void append(CoordinatorRecord record) {
-        records.add(new Appended(record, true));
+        records.add(new Appended(record, true, startsUnit()));
+    }
+
+    /// Lets the records that are appended from now on be spread over several batches if the
+    /// decision does not fit into one. For records that are independent of each other and unbounded
+    /// in number, such as tombstones of offsets.
+    public void allowSplit() {
+        maySplit = true;
+    }
+
+    /// Like [#append], for records that stay in one batch even after [#allowSplit].
+    public void appendTogether(List<CoordinatorRecord> unit) {
+        boolean startsUnit = startsUnit();
+        for (CoordinatorRecord record : unit) {
+            records.add(new Appended(record, true, startsUnit));
+            startsUnit = false;
+        }
+    }
+
+    private boolean startsUnit() {
+        return maySplit || records.isEmpty();
     }
 
     /// How many records there are to write so far.
@@ -53,7 +78,7 @@ public final class CoordinatorResult {
 
     /// A record to write whose meaning the shard's state has already.
     public void appendWithoutReplay(CoordinatorRecord record) {
-        records.add(new Appended(record, false));
+        records.add(new Appended(record, false, startsUnit()));
     }
 
     /// Gives `response` once all that was appended so far, by this decision too, is committed.

@@ -6,6 +6,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 ///    \-----------------unload--------------/
 /// ```
 ///
-/// While active, each decision leaves records in [#pending], which the owner writes as one batch
-/// and reports by [#appended] or [#appendFailed]. Responses wait until everything written before
-/// them is committed ([#committed]); those of decisions without records wait for nothing when
-/// nothing is in flight. So nobody is told what a failover could take back.
+/// While active, each decision leaves records in [#pending], which the owner writes in batches that
+/// end only where [#pendingUnitEnd] allows, and reports by [#appended] or [#appendFailed].
+/// Responses wait until everything written before them is committed ([#committed]); those of
+/// decisions without records wait for nothing when nothing is in flight. So nobody is told what a
+/// failover could take back.
 ///
 /// Memory runs ahead of the log by the pending batch; when that batch cannot be appended the
 /// replayed part is undone, and the shard hears of the rest by [CoordinatorResult#whenCommitted].
@@ -43,10 +45,14 @@ public final class ShardCore<S extends CoordinatorShard> {
 
     /// What bounds a shard.
     ///
-    /// @param recordBytesMax the most that key and value of one record may have together
+    /// @param batch limits the records that must be written together
     /// @param commitTimeoutMs how long a response waits for a commit before the request fails with
     ///   [ErrorCode#COORDINATOR_NOT_AVAILABLE]
-    public record Limits(int recordBytesMax, long commitTimeoutMs) {}
+    public record Limits(BatchLimit batch, long commitTimeoutMs) {
+        public Limits(int batchBytesMax, long commitTimeoutMs) {
+            this(BatchLimit.ofBytes(batchBytesMax), commitTimeoutMs);
+        }
+    }
 
     private record CommitTimeout() implements TimerKey {}
 
@@ -67,6 +73,10 @@ public final class ShardCore<S extends CoordinatorShard> {
 
     private List<EncodedRecord> pending = new ArrayList<>();
     private int pendingBytes;
+
+    /// Indexes of the pending records before which a batch may end.
+    private final BitSet unitStarts = new BitSet();
+
     private List<CoordinatorResult.Response<?>> pendingResponses = new ArrayList<>();
     private List<CommitCallback> pendingCallbacks = new ArrayList<>();
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
@@ -190,6 +200,12 @@ public final class ShardCore<S extends CoordinatorShard> {
         return pending;
     }
 
+    /// The end, exclusive, of the pending records that must share a batch with the one at `index`.
+    public int pendingUnitEnd(int index) {
+        int next = unitStarts.nextSetBit(index + 1);
+        return next < 0 ? pending.size() : next;
+    }
+
     /// The size of all that is pending.
     public int pendingBytes() {
         return pendingBytes;
@@ -259,6 +275,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// @param mark of the undo log before the decision
     private void apply(CoordinatorResult result, long producerId, int mark) {
         List<EncodedRecord> encoded = encode(result);
+        boolean isOneUnit = encoded.isEmpty() || limits.batch().surelyFits(encoded);
         for (CoordinatorResult.Timer timer : result.timers()) {
             if (timer.delayMs() == CoordinatorResult.Timer.CANCELLED) {
                 timers.cancel(timer.key());
@@ -266,7 +283,7 @@ public final class ShardCore<S extends CoordinatorShard> {
                 timers.schedule(timer.key(), timer.delayMs());
             }
         }
-        if (encoded.isEmpty() && !result.records().isEmpty()) {
+        if (!isOneUnit && !admitsUnits(result.records(), encoded)) {
             undo.revertTo(mark);
             resume(result.nowMs(), result.callbacks(), ErrorCode.UNKNOWN_SERVER_ERROR);
             result.responses()
@@ -278,6 +295,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             if (appended.isReplayed()) {
                 shard.replay(nextOffset + pending.size(), producerId, appended.record());
             }
+            unitStarts.set(pending.size(), isOneUnit ? i == 0 : appended.startsUnit());
             pending.add(encoded.get(i));
             pendingBytes += encoded.get(i).sizeBytes();
         }
@@ -293,20 +311,31 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
-    /// @return as many as the result has; none when one of them is too large for the log
     private List<EncodedRecord> encode(CoordinatorResult result) {
         if (result.records().isEmpty()) {
             return List.of();
         }
         var encoded = new ArrayList<EncodedRecord>(result.records().size());
         for (CoordinatorResult.Appended appended : result.records()) {
-            EncodedRecord record = codec.encode(appended.record());
-            if (record.sizeBytes() > limits.recordBytesMax()) {
-                return List.of();
-            }
-            encoded.add(record);
+            encoded.add(codec.encode(appended.record()));
         }
         return encoded;
+    }
+
+    /// Whether each run of records that must stay together fits into a batch.
+    private boolean admitsUnits(
+            List<CoordinatorResult.Appended> records, List<EncodedRecord> encoded) {
+        int start = 0;
+        for (int end = 1; end <= records.size(); end++) {
+            if (end == records.size() || records.get(end).startsUnit()) {
+                Message firstKey = records.get(start).record().key();
+                if (!limits.batch().admits(firstKey, encoded.subList(start, end))) {
+                    return false;
+                }
+                start = end;
+            }
+        }
+        return true;
     }
 
     private void awaitCommit(
@@ -364,12 +393,14 @@ public final class ShardCore<S extends CoordinatorShard> {
     private void dropPendingFrom(int index) {
         List<EncodedRecord> dropped = pending.subList(index, pending.size());
         dropped.forEach(record -> pendingBytes -= record.sizeBytes());
+        unitStarts.clear(index, index + dropped.size());
         dropped.clear();
     }
 
     private void clearPending() {
         pending = new ArrayList<>();
         pendingBytes = 0;
+        unitStarts.clear();
         pendingResponses = new ArrayList<>();
         pendingCallbacks = new ArrayList<>();
     }

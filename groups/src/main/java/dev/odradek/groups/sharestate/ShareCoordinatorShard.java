@@ -209,6 +209,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         if (allCold) {
             return;
         }
+        result.allowSplit();
         known.view()
                 .forEach((key, current) -> {
                     ShareState state = current.state();
@@ -245,6 +246,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     }
 
     private void forget(Predicate<SharePartitionKey> isGone, CoordinatorResult result) {
+        result.allowSplit();
         for (SharePartitionKey key : known.view().keySet()) {
             if (isGone.test(key)) {
                 result.append(ShareState.tombstone(key));

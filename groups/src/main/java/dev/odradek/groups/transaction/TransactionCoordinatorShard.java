@@ -126,6 +126,7 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
                         idle.add(transactionalId);
                     }
                 });
+        result.allowSplit();
         idle.forEach(transactionalId -> transactions.remove(transactionalId, result));
     }
 }
