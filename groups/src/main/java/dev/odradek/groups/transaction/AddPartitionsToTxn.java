@@ -136,7 +136,7 @@ public final class AddPartitionsToTxn {
                     asked.waitMs(),
                     result);
         } else if (known.producerId() != asked.producerId()) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            result.fail(future, known.errorForOtherId(asked.producerId()));
         } else if (known.producerEpoch() != asked.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else {
@@ -161,8 +161,10 @@ public final class AddPartitionsToTxn {
             ResponseFuture<AddPartitionsToTxnResponse> future,
             CoordinatorResult result) {
         TransactionMetadata known = transactions.get(asked.transactionalId());
-        if (known == null || known.producerId() != asked.producerId()) {
+        if (known == null) {
             result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        } else if (known.producerId() != asked.producerId()) {
+            result.fail(future, known.errorForOtherId(asked.producerId()));
         } else if (known.producerEpoch() != asked.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state().isEnding()) {

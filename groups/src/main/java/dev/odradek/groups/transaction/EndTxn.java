@@ -56,7 +56,7 @@ final class EndTxn {
             ResponseFuture<EndTxnResponse> future,
             CoordinatorResult result) {
         if (known.producerId() != request.producerId()) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            result.fail(future, known.errorForOtherId(request.producerId()));
         } else if (known.producerEpoch() != request.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state().isEnding()) {
@@ -98,11 +98,15 @@ final class EndTxn {
         boolean isRetry =
                 hasEnded && (wasRotated || known.producerEpoch() == request.producerEpoch() + 1);
         if (known.producerId() != request.producerId() && !wasRotated) {
-            result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+            result.fail(future, known.errorForOtherId(request.producerId()));
         } else if (known.producerEpoch() != request.producerEpoch() && !isRetry) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (isRetry && hasEndedSo(known, request)) {
             result.complete(future, producer(known));
+        } else if (isRetry && request.committed()) {
+            // The coordinator aborted it, as after its timeout. Clients recover from being fenced,
+            // but not from an invalid state (KAFKA-20785).
+            result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (isRetry || (request.committed() && known.state() != TransactionState.ONGOING)) {
             result.fail(future, ErrorCode.INVALID_TXN_STATE);
         } else if (known.isEpochExhausted() && freshProducerId == NO_PRODUCER_ID) {

@@ -2,6 +2,7 @@ package dev.odradek.groups.transaction;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.coordinator.TransactionLogKey;
 import dev.odradek.wire.coordinator.TransactionLogValue;
@@ -220,6 +221,14 @@ final class TransactionMetadata {
     /// That of the state before this one.
     long previousProducerId() {
         return previousProducerId;
+    }
+
+    /// The error for a request whose producer id is not [#producerId]. The id that was just
+    /// replaced because its epochs were exhausted is fenced, like any earlier epoch.
+    ErrorCode errorForOtherId(long otherId) {
+        return otherId != NO_PRODUCER_ID && otherId == previousProducerId
+                ? ErrorCode.PRODUCER_FENCED
+                : ErrorCode.INVALID_PRODUCER_ID_MAPPING;
     }
 
     short producerEpoch() {

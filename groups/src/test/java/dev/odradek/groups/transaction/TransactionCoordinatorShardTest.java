@@ -24,6 +24,7 @@ import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.ListTransactionsRequest;
 import dev.odradek.wire.message.ListTransactionsResponse;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -357,7 +358,7 @@ class TransactionCoordinatorShardTest {
         "Empty, true, false, INVALID_TXN_STATE, 0",
         "CompleteAbort, false, true, NONE, 0",
         "CompleteAbort, false, false, NONE, 1",
-        "CompleteAbort, true, true, INVALID_TXN_STATE, 0",
+        "CompleteAbort, true, true, PRODUCER_FENCED, 0",
         "CompleteAbort, true, false, INVALID_TXN_STATE, 0",
         "CompleteCommit, false, true, INVALID_TXN_STATE, 0",
         "CompleteCommit, false, false, NONE, 1",
@@ -587,6 +588,50 @@ class TransactionCoordinatorShardTest {
                 .containsExactly(EMPTY, ONGOING, PREPARE_ABORT, COMPLETE_ABORT);
     }
 
+    /// At the last epoch the abort also replaces the producer id.
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "1, 32766", "2, 32766"})
+    void fencesEveryRequestAfterATimeout(int transactionVersion, short epoch) {
+        var scenario = new TransactionScenario(transactionVersion);
+        Producer producer = exhausted(scenario, epoch);
+        scenario.add(producer, P);
+        scenario.advance(TIMEOUT_MS);
+        var addOffsets =
+                new AddOffsetsToTxnRequest()
+                        .transactionalId("x")
+                        .producerId(producer.id())
+                        .producerEpoch(producer.epoch())
+                        .groupId("g");
+
+        assertThat(
+                        List.of(
+                                scenario.endError(5, producer, true),
+                                scenario.endError(4, producer, true),
+                                scenario.endError(4, producer, false),
+                                added(scenario.askToAdd(3, producer, P)),
+                                added(scenario.askToAddFor(producer, false, P)),
+                                added(scenario.askToAddFor(producer, true, P)),
+                                ErrorCode.of(
+                                        scenario.ask(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets)
+                                                .get()
+                                                .errorCode())))
+                .containsOnly(ErrorCode.PRODUCER_FENCED);
+        assertThat(scenario.state()).isEqualTo("CompleteAbort");
+    }
+
+    @ParameterizedTest
+    @ValueSource(shorts = {0, LAST_EPOCH})
+    void producerOfVersionTwoContinuesAfterATimeout(short epoch) {
+        Producer producer = exhausted(scenario, epoch);
+        scenario.add(producer, P);
+        scenario.advance(TIMEOUT_MS);
+
+        Producer next = scenario.end(producer, false);
+
+        assertThat(producer(scenario.askToInit(producer))).isEqualTo(next);
+        assertThat(scenario.add(next, P)).isEqualTo(ErrorCode.NONE);
+    }
+
     @Test
     void anAbortThatTheLogRefusedIsTriedAgain() {
         scenario.add(scenario.init(), P);
@@ -658,6 +703,19 @@ class TransactionCoordinatorShardTest {
         assertThat(scenario.states()).endsWith(COMPLETE_COMMIT, DEAD);
         assertThat(ErrorCode.of(scenario.failover().describe("x").errorCode()))
                 .isEqualTo(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
+    }
+
+    @Test
+    void expiresMoreIdsThanFitIntoOneBatch() {
+        List<String> ids = IntStream.range(0, 20).mapToObj(i -> i + "x".repeat(10_000)).toList();
+        for (String id : ids) {
+            var request = new InitProducerIdRequest().transactionalId(id).transactionTimeoutMs(1);
+            producer(scenario.ask(Apis.INIT_PRODUCER_ID, 5, request));
+        }
+
+        scenario.advance(TransactionScenario.EXPIRATION_MS + 3_600_000L);
+
+        assertThat(list(new ListTransactionsRequest()).transactionStates()).isEmpty();
     }
 
     // Tools.
