@@ -8,6 +8,7 @@ import static dev.odradek.groups.GroupScenario.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.JoinGroupRequest;
 import dev.odradek.wire.message.JoinGroupResponse;
@@ -15,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClassicGroupTest {
-    private final GroupScenario scenario = new GroupScenario();
+    private final GroupScenario scenario = GroupScenario.withTopic();
 
     private static ErrorCode error(JoinGroupResponse response) {
         return ErrorCode.of(response.errorCode());
@@ -259,6 +260,31 @@ class ClassicGroupTest {
         small.advance(INITIAL_DELAY_MS);
 
         assertThat(error(small.join("").get())).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+    }
+
+    @Test
+    void staticMemberReturnsToAFullGroup() {
+        var small = new GroupScenario(1, List.of());
+        small.joinStatic("", "one");
+        var duringRebalance = small.joinStatic("", "one");
+        small.advance(INITIAL_DELAY_MS);
+        small.sync(duringRebalance.get().memberId(), 1).get();
+
+        assertThat(error(duringRebalance.get())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(small.joinStatic("", "one").get())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(small.joinStatic("", "two").get()))
+                .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+    }
+
+    @Test
+    void rebalanceEndsOnceTheSurplusMemberIsRejected() {
+        List<String> members = stablePair();
+        GroupScenario small = scenario.failover(1, MigrationPolicy.DISABLED);
+        var first = small.join(members.get(0));
+
+        assertThat(error(small.join(members.get(1)).get()))
+                .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+        assertThat(first.get().members()).hasSize(1);
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.odradek.wire.message.JoinGroupResponse;
 import dev.odradek.wire.message.SyncGroupResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -101,9 +102,11 @@ public final class JoinGroup {
     private void join(Join join) {
         ClassicGroup group = join.group();
         String memberId = join.request().memberId();
-        if (!hasRoom(group, memberId)) {
+        if (!hasRoom(group, knownMember(group, join.request()))) {
             group.remove(memberId);
             join.refuse("", ErrorCode.GROUP_MAX_SIZE_REACHED);
+            // The rebalance may have been waiting for this member only.
+            rebalances.completeJoinIfAllCame(group, join.result());
         } else if (group.isIn(GroupState.DEAD)) {
             join.refuse(memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
         } else if (!group.supports(join.request().protocolType(), join.protocols())) {
@@ -225,7 +228,9 @@ public final class JoinGroup {
         group.update(member, join.joinOptions(), join.future());
         switch (group.state()) {
             case STABLE -> {
-                if (group.selectProtocol().equals(group.protocolName())) {
+                String protocol = group.selectProtocol();
+                if (protocol.equals(group.protocolName())
+                        && !changesTopics(join, optionsBefore.protocols(), protocol)) {
                     persistTakeOver(join, old.memberId(), optionsBefore, member, leaderBefore);
                 } else {
                     rebalances.prepare(group, result);
@@ -236,6 +241,17 @@ public final class JoinGroup {
             case PREPARING_REBALANCE -> rebalances.completeJoinIfAllCame(group, result);
             case EMPTY, DEAD -> join.refuse("", ErrorCode.UNKNOWN_MEMBER_ID);
         }
+    }
+
+    /// Whether a static consumer returns with other topics, which its assignment does not cover.
+    private static boolean changesTopics(
+            Join join, List<AssignmentProtocol> before, String protocol) {
+        if (!ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(join.request().protocolType())) {
+            return false;
+        }
+        Set<String> topicsBefore = Subscriptions.topics(before, protocol);
+        Set<String> topics = Subscriptions.topics(join.protocols(), protocol);
+        return topicsBefore != null && topics != null && !topics.equals(topicsBefore);
     }
 
     private void persistTakeOver(
@@ -300,10 +316,18 @@ public final class JoinGroup {
         }
     }
 
+    /// The member that sends the request, or the static member that it replaces; null if it is new.
+    private static @Nullable ClassicMember knownMember(
+            ClassicGroup group, JoinGroupRequest request) {
+        String instanceId = request.groupInstanceId();
+        String holder = instanceId == null ? null : group.memberIdOfInstance(instanceId);
+        return group.member(
+                holder != null && request.memberId().isEmpty() ? holder : request.memberId());
+    }
+
     /// During the join phase those count who came, so that the last ones are left out when the
     /// allowed size was lowered.
-    private boolean hasRoom(ClassicGroup group, String memberId) {
-        ClassicMember member = group.member(memberId);
+    private boolean hasRoom(ClassicGroup group, @Nullable ClassicMember member) {
         return switch (group.state()) {
             case EMPTY, DEAD -> true;
             case PREPARING_REBALANCE ->

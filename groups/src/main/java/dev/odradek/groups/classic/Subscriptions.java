@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class Subscriptions {
     private Subscriptions() {}
 
+    /// The topics of one member under `protocol`; null if its subscription cannot be read.
+    static @Nullable Set<String> topics(List<AssignmentProtocol> protocols, String protocol) {
+        return topics(
+                protocols.stream()
+                        .filter(each -> each.name().equals(protocol))
+                        .map(AssignmentProtocol::metadata)
+                        .toList());
+    }
+
     /// @param metadata of each member: version (int16), then the subscription; every version begins
     ///   with the fields of version 0, which is all that is read here
     /// @return null when one of them cannot be read

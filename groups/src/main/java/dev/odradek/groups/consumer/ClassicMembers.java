@@ -68,15 +68,9 @@ public final class ClassicMembers {
             ResponseFuture<JoinGroupResponse> future,
             CoordinatorResult result) {
         ConsumerGroup group = group(q.groupId());
-        ConsumerProtocolSubscription subscription =
-                q.protocols().isEmpty()
-                        ? null
-                        : EmbeddedProtocol.subscription(q.protocols().getFirst().metadata());
         ErrorCode error = checkJoin(group, q);
-        if (error != ErrorCode.NONE || subscription == null) {
-            ErrorCode told =
-                    error == ErrorCode.NONE ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : error;
-            result.complete(future, new JoinGroupResponse().errorCode(told.code()));
+        if (error != ErrorCode.NONE) {
+            result.complete(future, new JoinGroupResponse().errorCode(error.code()));
             return;
         }
         String memberId = q.memberId().isEmpty() ? newMemberId.get() : q.memberId();
@@ -88,6 +82,15 @@ public final class ClassicMembers {
                     new JoinGroupResponse()
                             .memberId(memberId)
                             .errorCode(ErrorCode.MEMBER_ID_REQUIRED.code()));
+            return;
+        }
+        ConsumerProtocolSubscription subscription =
+                EmbeddedProtocol.subscription(q.protocols().getFirst().metadata());
+        if (subscription == null) {
+            result.complete(
+                    future,
+                    new JoinGroupResponse()
+                            .errorCode(ErrorCode.INCONSISTENT_GROUP_PROTOCOL.code()));
             return;
         }
         ConsumerMember joined = join(group, client, q, memberId, subscription, result);
@@ -104,7 +107,9 @@ public final class ClassicMembers {
         if (settings.migrationPolicy() == MigrationPolicy.DISABLED) {
             return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
         }
-        if (group.member(q.memberId()) == null && group.memberCount() >= settings.maxSize()) {
+        boolean isNew =
+                group.member(q.memberId()) == null && group.instance(q.groupInstanceId()) == null;
+        if (isNew && group.memberCount() >= settings.maxSize()) {
             return ErrorCode.GROUP_MAX_SIZE_REACHED;
         }
         boolean isSupported =
@@ -155,11 +160,14 @@ public final class ClassicMembers {
         if (holder != null && !holder.speaksClassic() && migration.isDowngradeDue(all)) {
             // The last member of the new protocol was replaced by this one.
             ConsumerGroup.Epochs epochs = group.epochs();
-            boolean rebalances = epochs.assignment() < epochs.group();
             ConsumerMember member = member(group, memberId);
-            if (!rebalances) {
+            if (epochs.assignment() >= epochs.group()) {
                 member = members.reconcile(group, member, subscriptionChanged, owned, view, result);
             }
+            // A stable classic group would never finish a reconciliation that is under way.
+            boolean rebalances =
+                    !group.members().stream()
+                            .allMatch(each -> each.current().isReconciledTo(epochs.group()));
             members.awaitAgainUnlessCommitted(group.groupId(), result);
             migration.downgrade(group, List.copyOf(group.members()), rebalances, view, result);
             return member;
@@ -256,6 +264,7 @@ public final class ClassicMembers {
         ConsumerMember member = group.member(q.memberId());
         if (error == ErrorCode.NONE && member != null) {
             Timers.awaitHeartbeat(group, member, settings, result);
+            members.assignForClassicMembers(group, result);
             if (mustJoin(group, member)) {
                 awaitJoin(group, member, result);
                 error = ErrorCode.REBALANCE_IN_PROGRESS;

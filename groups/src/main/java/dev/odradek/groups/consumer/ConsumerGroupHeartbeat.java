@@ -2,6 +2,7 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.classic.ClassicGroup;
+import dev.odradek.groups.classic.Membership;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.shard.ClientContext;
@@ -150,14 +151,18 @@ public final class ConsumerGroupHeartbeat {
         }
         if (known instanceof ClassicGroup group && joins && !group.isEmpty()) {
             Refusal refusal = migration.checkUpgrade(group);
-            boolean isMember =
-                    group.memberships().stream().anyMatch(m -> m.memberId().equals(q.memberId()));
+            boolean isMember = group.memberships().stream().anyMatch(m -> isReplacedBy(m, q));
             refusal = refusal != null || isMember ? refusal : checkSize(group.size());
             return refusal != null ? refusal : checkRegex(null, q);
         }
         return known == null || (joins && known instanceof ClassicGroup)
                 ? checkRegex(null, q)
                 : notFound("Group " + q.groupId() + " is not a consumer group.");
+    }
+
+    private static boolean isReplacedBy(Membership member, ConsumerGroupHeartbeatRequest q) {
+        return member.memberId().equals(q.memberId())
+                || (q.instanceId() != null && q.instanceId().equals(member.instanceId()));
     }
 
     private static Refusal notFound(String message) {
@@ -175,11 +180,9 @@ public final class ConsumerGroupHeartbeat {
     }
 
     private @Nullable Refusal checkJoin(ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        Refusal refusal =
-                group.member(q.memberId()) == null ? checkSize(group.memberCount()) : null;
         ConsumerMember holder = group.instance(q.instanceId());
-        if (refusal != null || holder == null) {
-            return refusal;
+        if (holder == null) {
+            return group.member(q.memberId()) == null ? checkSize(group.memberCount()) : null;
         }
         boolean isFree = holder.speaksClassic() || holder.epoch() == CurrentAssignment.LEFT_FOR_NOW;
         return isFree

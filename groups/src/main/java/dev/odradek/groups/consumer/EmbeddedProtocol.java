@@ -92,11 +92,13 @@ public final class EmbeddedProtocol {
                         .add(partition.partition());
             }
         }
+        // An upgrade validates only the subscription of the protocol that the group had selected.
+        int understood =
+                subscription.length < Short.BYTES
+                        ? 0
+                        : Unpooled.wrappedBuffer(subscription).getShort(0);
         short version =
-                (short)
-                        Math.min(
-                                Unpooled.wrappedBuffer(subscription).getShort(0),
-                                ConsumerProtocolAssignment.HIGHEST_VERSION);
+                (short) Math.clamp(understood, 0, ConsumerProtocolAssignment.HIGHEST_VERSION);
         var writer = new MessageWriter(Unpooled.buffer());
         writer.writeShort(version);
         new ConsumerProtocolAssignment()

@@ -92,9 +92,13 @@ final class Members {
             TopicsView view,
             CoordinatorResult result) {
         MemberProfile known = before.profile();
+        boolean votesAgain = !Objects.equals(profile.serverAssignor(), known.serverAssignor());
+        String preferred = votesAgain ? assignments.assignor(group).name() : null;
         if (!profile.equals(known)) {
             store.write(ConsumerRecords.profile(group.groupId(), before.with(profile)), result);
         }
+        boolean assignorChanged =
+                votesAgain && !assignments.assignor(group).name().equals(preferred);
         boolean topicsChanged = !profile.topics().equals(known.topics());
         boolean regexChanged = !Objects.equals(profile.regex(), known.regex());
         regexes.refresh(group, client, view, result);
@@ -106,12 +110,32 @@ final class Members {
                 profile.hasRegex()
                         ? group.regexes().containsKey(profile.regex())
                         : known.hasRegex();
-        boolean isDue = topicsChanged || (regexChanged && isResolved);
+        boolean isDue = topicsChanged || assignorChanged || (regexChanged && isResolved);
         boolean isNews = isDue || !group.isChecked(view.contentVersion());
         if (isNews && assignments.raiseEpoch(group, isDue, view, result)) {
             onRebalance.run();
         }
         return topicsChanged || regexChanged;
+    }
+
+    /// Brings the group epoch and the target assignment up to date in a group where only classic
+    /// members send heartbeats. Elsewhere the heartbeats of the consumer protocol do this.
+    void assignForClassicMembers(ConsumerGroup group, CoordinatorResult result) {
+        TopicsView view = topics.get();
+        boolean isChecked = group.isChecked(view.contentVersion());
+        boolean isAssigned = group.epochs().assignment() >= group.epochs().group();
+        if ((isChecked && isAssigned)
+                || group.members().stream().anyMatch(Members::sendsConsumerHeartbeats)) {
+            return;
+        }
+        if (!isChecked && assignments.raiseEpoch(group, false, view, result)) {
+            onRebalance.run();
+        }
+        assignments.assign(group, view, result);
+    }
+
+    private static boolean sendsConsumerHeartbeats(ConsumerMember member) {
+        return !member.speaksClassic() && member.epoch() != CurrentAssignment.LEFT_FOR_NOW;
     }
 
     /// Moves a member one step towards the target assignment.
@@ -163,6 +187,11 @@ final class Members {
         }
         regexes.dropUnused(group, result);
         var _ = assignments.raiseEpoch(group, true, view, result);
+        if (group.isEmpty()) {
+            // No timestamp, so that the next member does not wait for the assignment interval.
+            store.write(
+                    ConsumerRecords.assignmentEpoch(groupId, group.epochs().group(), 0), result);
+        }
     }
 
     /// The decision ends timers: they begin anew should it not reach the log.

@@ -4,6 +4,9 @@ import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +62,23 @@ final class RegexSubscriptions {
         Set<String> subscribed = group.subscribedRegexes();
         if (subscribed.isEmpty()
                 || group.isResolving()
-                || result.nowMs() < group.searchesAgainAtMs()
+                || isPaused(group, result.nowMs())
                 || !isDue(group, subscribed, view, result.nowMs())) {
             return;
         }
-        String groupId = group.groupId();
         group.isResolving(true);
         resolver.resolve(
                 member,
                 Set.copyOf(subscribed),
                 resolved ->
                         reentry.decide(
-                                ResponseFuture.NOBODY,
-                                next -> onResolved(groupId, resolved, next)));
+                                ResponseFuture.NOBODY, next -> onResolved(group, resolved, next)));
+    }
+
+    /// A clock that was set back does not extend the pause.
+    private static boolean isPaused(ConsumerGroup group, long nowMs) {
+        long leftMs = group.searchesAgainAtMs() - nowMs;
+        return leftMs > 0 && leftMs <= PAUSE_MS;
     }
 
     private boolean isDue(
@@ -80,6 +87,10 @@ final class RegexSubscriptions {
             return true;
         }
         ResolvedRegex last = group.regexes().values().iterator().next();
+        if (nowMs < last.atMs()) {
+            // The clock was set back, or that of the previous coordinator was ahead.
+            return true;
+        }
         return nowMs > last.atMs() + PAUSE_MS
                 && (!group.regexes().keySet().equals(subscribed)
                         || last.version() < view.newestTopicVersion()
@@ -87,16 +98,29 @@ final class RegexSubscriptions {
     }
 
     private void onResolved(
-            String groupId, RegexResolver.@Nullable Resolved resolved, CoordinatorResult next) {
-        ConsumerGroup group = store.get(groupId);
-        if (group == null) {
-            return;
-        }
+            ConsumerGroup group,
+            RegexResolver.@Nullable Resolved resolved,
+            CoordinatorResult next) {
         group.isResolving(false);
-        if (resolved == null) {
-            group.searchesAgainAtMs(next.nowMs() + PAUSE_MS);
+        if (!group.equals(store.get(group.groupId()))) {
             return;
         }
+        boolean changed = false;
+        if (resolved == null) {
+            pause(group, next);
+        } else {
+            changed = write(group, resolved, next);
+        }
+        // A member that changed to an expression without topics still has its old target.
+        boolean isDue = changed || hasUnsubscribedTargets(group, topics.get());
+        if (resolved != null || isDue) {
+            var _ = assignments.raiseEpoch(group, isDue, topics.get(), next);
+        }
+    }
+
+    /// @return whether an expression matches other topics than before
+    private boolean write(
+            ConsumerGroup group, RegexResolver.Resolved resolved, CoordinatorResult result) {
         boolean changed = false;
         Set<String> subscribed = group.subscribedRegexes();
         for (var found : resolved.topics().entrySet()) {
@@ -105,15 +129,40 @@ final class RegexSubscriptions {
                 ResolvedRegex before = group.regexes().get(regex);
                 Set<String> known = before == null ? Set.of() : before.topics();
                 changed |= !known.equals(found.getValue());
-                store.write(
-                        ConsumerRecords.regex(
-                                groupId,
-                                regex,
-                                new ResolvedRegex(
-                                        found.getValue(), resolved.version(), next.nowMs())),
-                        next);
+                var now = new ResolvedRegex(found.getValue(), resolved.version(), result.nowMs());
+                store.write(ConsumerRecords.regex(group.groupId(), regex, now), result);
             }
         }
-        var _ = assignments.raiseEpoch(group, changed, topics.get(), next);
+        result.whenCommitted((error, next) -> {
+            if (error != ErrorCode.NONE) {
+                pause(group, next);
+            }
+        });
+        return changed;
+    }
+
+    private static void pause(ConsumerGroup group, CoordinatorResult result) {
+        group.searchesAgainAtMs(result.nowMs() + PAUSE_MS);
+    }
+
+    /// Whether the target assignment is current, yet gives a member a topic that it does not
+    /// subscribe to. No member consumes those partitions until the group epoch rises.
+    private static boolean hasUnsubscribedTargets(ConsumerGroup group, TopicsView view) {
+        if (group.epochs().assignment() < group.epochs().group()) {
+            return false;
+        }
+        for (ConsumerMember member : group.members()) {
+            Map<Uuid, Set<Integer>> target = group.target(member.memberId());
+            if (target != null && member.profile().hasRegex()) {
+                Set<String> subscribed = group.topicsOf(member);
+                for (Uuid topicId : target.keySet()) {
+                    String name = view.nameOf(topicId);
+                    if (name != null && !subscribed.contains(name)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 }

@@ -355,6 +355,10 @@ public final class ShareGroupHeartbeat {
                         group.epochs().group() + 1,
                         TopicsHash.of(group.topics(), topics.get())),
                 result);
+        if (group.isEmpty()) {
+            // No timestamp, so that the next member does not wait for the assignment interval.
+            store.write(ShareRecords.assignmentEpoch(groupId, group.epochs().group(), 0), result);
+        }
         result.cancel(new ShareTimer(groupId, memberId));
         result.whenCommitted((error, next) -> {
             ShareGroup now = store.get(groupId);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Who comes first among equals follows from the order of hash tables. They have the sizes of
 /// Kafka's: after a coordinator moves between the two, nobody has to give up a task for nothing.
 ///
-/// Source of the rules: Kafka 4.3.1 StickyTaskAssignor, ProcessState.
+/// Source of the rules: Kafka 4.3.2 StickyTaskAssignor, ProcessState.
 final class StickyTaskAssignor {
     /// @param before what the last assignment gave it
     record Member(String processId, Tasks before) {}
@@ -156,14 +156,17 @@ final class StickyTaskAssignor {
     /// @param absent a task that its process must not have; null for any
     private static @Nullable Worker leastLoaded(
             @Nullable List<Worker> before, @Nullable TaskId absent) {
-        if (before == null || (absent != null && before.getFirst().client().has(absent))) {
+        if (before == null) {
             return null;
         }
-        Worker least = before.getFirst();
+        Worker least = null;
         for (Worker worker : before) {
-            if (worker.client().load() < least.client().load()
-                    && worker.taskCount() < least.taskCount()
-                    && (absent == null || !worker.client().has(absent))) {
+            boolean isEligible = absent == null || !worker.client().has(absent);
+            boolean hasLess =
+                    least == null
+                            || (worker.client().load() < least.client().load()
+                                    && worker.taskCount() < least.taskCount());
+            if (isEligible && hasLess) {
                 least = worker;
             }
         }

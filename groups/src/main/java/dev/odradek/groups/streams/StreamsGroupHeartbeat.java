@@ -148,7 +148,8 @@ public final class StreamsGroupHeartbeat {
     private @Nullable Refusal checkGroup(@Nullable Group known, StreamsGroupHeartbeatRequest q) {
         boolean joins = q.memberEpoch() == JOINING;
         if (known instanceof StreamsGroup group) {
-            return !joins || group.memberCount() < settings.maxSize()
+            boolean isNew = joins && group.member(q.memberId()) == null;
+            return !isNew || group.memberCount() < settings.maxSize()
                     ? null
                     : new Refusal(
                             ErrorCode.GROUP_MAX_SIZE_REACHED,

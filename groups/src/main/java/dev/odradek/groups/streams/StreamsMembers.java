@@ -32,6 +32,10 @@ final class StreamsMembers {
                                 epochs.metadataHash(),
                                 epochs.validatedTopology(),
                                 epochs.assignmentConfigs())));
+        if (group.memberCount() == 1) {
+            // No timestamp, so that the next member does not wait for the assignment interval.
+            result.append(StreamsRecords.assignmentEpoch(groupId, epochs.group() + 1, 0));
+        }
         Timers.cancel(groupId, member.memberId(), result);
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Which member can be asked for the state that comes from which partitions.
 ///
-/// Source: Kafka 4.3.1 EndpointToPartitionsManager.
+/// Source: Kafka 4.3.2 EndpointToPartitionsManager.
 final class UserEndpoints {
     private UserEndpoints() {}
 
@@ -51,10 +51,12 @@ final class UserEndpoints {
                         for (String name : new HashSet<>(Topology.sources(subtopology))) {
                             Uuid topicId = topics.idOf(name);
                             int count = topicId.isZero() ? 0 : topics.partitionCount(topicId);
-                            all.add(
-                                    new TopicPartition()
-                                            .topic(name)
-                                            .partitions(partitions.stream().limit(count).toList()));
+                            // The source topic with the most partitions sets the number of tasks.
+                            List<Integer> existing =
+                                    partitions.stream().filter(p -> p < count).toList();
+                            if (!existing.isEmpty()) {
+                                all.add(new TopicPartition().topic(name).partitions(existing));
+                            }
                         }
                     }
                 });

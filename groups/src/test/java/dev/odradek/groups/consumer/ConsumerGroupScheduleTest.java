@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 /// The laws of [ConsumerGroupSchedule] hold. `-Dseed=<n>` repeats the runs from one on,
@@ -7,11 +8,20 @@ import org.junit.jupiter.api.Test;
 class ConsumerGroupScheduleTest {
     @Test
     void lawsHoldWhateverMembersDo() {
+        forEachSeed(seed -> new ConsumerGroupSchedule(seed).run());
+    }
+
+    @Test
+    void everySubscribedPartitionGetsAnOwner() {
+        forEachSeed(seed -> new SubscriptionSchedule(seed).run());
+    }
+
+    private static void forEachSeed(LongConsumer schedule) {
         long first = Long.getLong("seed", 1);
         long runs = Long.getLong("runs", 200);
         for (long seed = first; seed < first + runs; seed++) {
             try {
-                new ConsumerGroupSchedule(seed).run();
+                schedule.accept(seed);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("-Dseed=" + seed, e);
             }

@@ -24,8 +24,12 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the comparisons with Kafka's coordinator leave out: failures of the log, offsets, and how
 /// the classic protocol begins.
@@ -272,6 +276,109 @@ class ConsumerGroupTest {
 
         assertThat(ErrorCode.of(apart.join(classic("", null), 9).get().errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reassignsPartitionsOfAMemberWhosePatternMatchesNothing(boolean searchSucceeds) {
+        ask(joining("a").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
+        ask(joining("b").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
+        scenario.topics().answerLookups();
+        assertThat(partitions(ask(joining("a").subscribedTopicNames(List.of())).get()))
+                .isEqualTo(2);
+        scenario.advance(10_001);
+        scenario.topics().answers(searchSucceeds);
+
+        ask(joining("b").subscribedTopicNames(null).subscribedTopicRegex("nothing")).get();
+        scenario.topics().answerLookups();
+
+        assertThat(partitions(ask(joining("a").subscribedTopicNames(List.of())).get()))
+                .isEqualTo(4);
+    }
+
+    @Test
+    void raisesEpochOnlyWhenThePreferredAssignorChanges() {
+        int epoch = ask(joining("m")).get().memberEpoch();
+
+        assertThat(ask(joining("m").serverAssignor("uniform")).get().memberEpoch())
+                .isEqualTo(epoch);
+        assertThat(ask(joining("m").serverAssignor("range")).get().memberEpoch())
+                .isEqualTo(epoch + 1);
+    }
+
+    @Test
+    void staticMemberReturnsToAFullGroupWithEitherProtocol() {
+        ask(joining("m").instanceId("one")).get();
+        GroupScenario full = scenario.failover(1, MigrationPolicy.UPGRADE);
+        Function<ConsumerGroupHeartbeatRequest, ErrorCode> heartbeat =
+                q -> ErrorCode.of(full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, q).get().errorCode());
+
+        assertThat(heartbeat.apply(joining("n").instanceId("one")))
+                .isEqualTo(ErrorCode.UNRELEASED_INSTANCE_ID);
+        assertThat(heartbeat.apply(joining("m").instanceId("one").memberEpoch(-2)))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(heartbeat.apply(joining("n").instanceId("two")))
+                .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+        assertThat(heartbeat.apply(joining("n").instanceId("one"))).isEqualTo(ErrorCode.NONE);
+        assertThat(ErrorCode.of(full.join(classic("", "two"), 9).get().errorCode()))
+                .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+        assertThat(full.join(classic("", "one"), 9).get().errorCode()).isZero();
+    }
+
+    @Test
+    void staticMemberUpgradesAFullClassicGroup() {
+        var full = new GroupScenario(1, MigrationPolicy.UPGRADE, List.of(), scenario.topics());
+        full.join(classic("", "one"), 9);
+        full.advance(GroupScenario.INITIAL_DELAY_MS);
+
+        var other = full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("m").instanceId("two"));
+        var same = full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("m").instanceId("one"));
+
+        assertThat(ErrorCode.of(other.get().errorCode()))
+                .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
+        assertThat(same.get().errorCode()).isZero();
+    }
+
+    @Test
+    void readsClassicSubscriptionOnlyAfterTheMemberHasItsId() {
+        ask(joining("m")).get();
+        JoinGroupRequest unreadable = classic("", null);
+        unreadable.protocols().getFirst().metadata(new byte[0]);
+
+        var first = scenario.join(unreadable, 4).get();
+        var second = scenario.join(unreadable.memberId(first.memberId()), 4).get();
+
+        assertThat(ErrorCode.of(first.errorCode())).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
+        assertThat(first.memberId()).isNotEmpty();
+        assertThat(ErrorCode.of(second.errorCode()))
+                .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @Test
+    void downgradeRebalancesWhileAMemberWaitsForPartitions() {
+        ask(joining("m").instanceId("one")).get();
+        var waiting = scenario.join(classic("", "two"), 9).get();
+
+        scenario.join(classic("", "one"), 9).get();
+
+        assertThat(scenario.list(List.of(), List.of("classic"))).hasSize(1);
+        assertThat(scenario.heartbeat(waiting.memberId(), "two", waiting.generationId()))
+                .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, Stable", "u, CompletingRebalance"})
+    void staticClassicMemberRebalancesOnlyIfItReturnsWithOtherTopics(String topic, String state) {
+        var joined = scenario.join(classic("", "one"), 9);
+        scenario.advance(GroupScenario.INITIAL_DELAY_MS);
+        scenario.sync(joined.get().memberId(), 1).get();
+        var subscription = new ConsumerProtocolSubscription().topics(List.of(topic));
+        JoinGroupRequest again = classic("", "one");
+        again.protocols().getFirst().metadata(bytes(subscription));
+
+        scenario.join(again, 9).get();
+
+        assertThat(scenario.describe().groupState()).isEqualTo(state);
     }
 
     private static JoinGroupRequest classic(String memberId, @Nullable String instanceId) {

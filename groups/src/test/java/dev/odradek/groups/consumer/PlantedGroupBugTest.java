@@ -20,7 +20,7 @@ class PlantedGroupBugTest {
     void randomSchedulesFindIt(PlantedGroupBug bug) throws ReflectiveOperationException {
         var loader = new PlantedClassLoader(bug.edit());
         assertThat(loader.planted(bug.edit().className())).isNotEmpty();
-        Class<?> schedule = loader.loadClass(ConsumerGroupSchedule.class.getName());
+        Class<?> schedule = loader.loadClass(bug.schedule().getName());
         Constructor<?> fromSeed = schedule.getDeclaredConstructor(long.class);
         Method run = schedule.getDeclaredMethod("run");
         fromSeed.setAccessible(true);

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
+import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
@@ -74,6 +75,38 @@ class StreamsGroupTest {
 
     private static TaskIds owned(Integer... partitions) {
         return new TaskIds().subtopologyId("0").partitions(List.of(partitions));
+    }
+
+    @Test
+    void endpointsListOnlyPartitionsThatExist() {
+        scenario.topics().put("small", 1);
+        scenario.streams(GroupScenario.STREAMS);
+        var both = new Subtopology().subtopologyId("0").sourceTopics(List.of("words", "small"));
+        var topology = new Topology().subtopologies(List.of(both));
+        var endpoint = new StreamsGroupHeartbeatRequest.Endpoint().host("localhost");
+        int a = ask(joining("a", topology).userEndpoint(endpoint)).memberEpoch();
+        int b = ask(joining("b", topology).userEndpoint(endpoint)).memberEpoch();
+        scenario.advance(GroupScenario.INITIAL_DELAY_MS);
+        ask(heartbeat("a", a));
+
+        var endpoints = ask(heartbeat("b", b)).partitionsByUserEndpoint();
+
+        assertThat(endpoints)
+                .flatExtracting(each -> each.activePartitions())
+                .extracting(each -> each.topic() + each.partitions())
+                .containsExactlyInAnyOrder("words[0]", "words[1]", "small[0]");
+    }
+
+    @Test
+    void knownMemberRejoinsAFullGroup() {
+        ask(joining("a", counting()));
+        GroupScenario full = scenario.failover(1, MigrationPolicy.DISABLED);
+
+        var known = full.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, joining("a", counting()));
+        var other = full.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, joining("b", counting()));
+
+        assertThat(known.get().errorCode()).isZero();
+        assertThat(other.get().errorCode()).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());
     }
 
     @Test
