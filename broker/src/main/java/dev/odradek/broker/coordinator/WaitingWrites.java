@@ -70,16 +70,17 @@ final class WaitingWrites {
         batches.addAll(second.stateBatches());
         var callers = new ArrayList<>(earlier.callers());
         callers.addAll(later.callers());
+        PartitionData ahead =
+                second.startOffset() == -1 || second.startOffset() >= first.startOffset()
+                        ? second
+                        : first;
         var both =
                 new PartitionData()
                         .partition(second.partition())
                         .leaderEpoch(second.leaderEpoch())
                         .stateEpoch(second.stateEpoch())
-                        .startOffset(
-                                second.startOffset() == -1
-                                        ? first.startOffset()
-                                        : second.startOffset())
-                        .deliveryCompleteCount(second.deliveryCompleteCount())
+                        .startOffset(Math.max(first.startOffset(), second.startOffset()))
+                        .deliveryCompleteCount(ahead.deliveryCompleteCount())
                         .stateBatches(batches);
         return new Write(later.key(), new Part<>(later.part().topicId(), both), callers);
     }

@@ -53,12 +53,14 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     /// @param stateEpochSeen the highest that the group had
     /// @param updateCount since a snapshot was due
     /// @param neededFrom offset of the record that all others build on
+    /// @param hasProgress whether a leader has changed the state since it was initialized
     private record Known(
             ShareState state,
             int leaderEpochSeen,
             int stateEpochSeen,
             int updateCount,
-            long neededFrom) {}
+            long neededFrom,
+            boolean hasProgress) {}
 
     public ShareCoordinatorShard(
             ShareCoordinatorSettings settings, Supplier<TopicsView> topics, ShardContext shard) {
@@ -90,6 +92,12 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     boolean isFencedState(SharePartitionKey key, int stateEpoch) {
         Known current = known.get(key);
         return current != null && stateEpoch < current.stateEpochSeen();
+    }
+
+    /// Whether a leader has stored a start offset or record states since the last initialization.
+    boolean hasProgress(SharePartitionKey key) {
+        Known current = known.get(key);
+        return current != null && current.hasProgress();
     }
 
     /// Whether the cluster has the topic's partition, as far as this node knows.
@@ -135,10 +143,21 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         }
         Known before = known.get(key);
         ShareState state = ShareState.of(snapshot);
+        boolean hasProgress =
+                !state.batches().isEmpty()
+                        || (before != null
+                                && before.hasProgress()
+                                && before.state().stateEpoch() == state.stateEpoch());
         known.put(
                 key,
                 before == null
-                        ? new Known(state, state.leaderEpoch(), state.stateEpoch(), 0, offset)
+                        ? new Known(
+                                state,
+                                state.leaderEpoch(),
+                                state.stateEpoch(),
+                                0,
+                                offset,
+                                hasProgress)
                         : new Known(
                                 state,
                                 Math.max(before.leaderEpochSeen(), state.leaderEpoch()),
@@ -147,26 +166,31 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 before.updateCount() >= settings.updatesPerSnapshot()
                                         ? 0
                                         : before.updateCount(),
-                                offset));
+                                offset,
+                                hasProgress));
     }
 
     private void replayUpdate(SharePartitionKey key, ShareUpdateValue update, long offset) {
         Known before = known.get(key);
+        if (before == null) {
+            ShareState state = ShareState.of(update);
+            known.put(
+                    key,
+                    new Known(state, update.leaderEpoch(), Integer.MIN_VALUE, 1, offset, true));
+            return;
+        }
+        ShareState state = before.state().after(update);
         known.put(
                 key,
-                before == null
-                        ? new Known(
-                                ShareState.of(update),
-                                update.leaderEpoch(),
-                                Integer.MIN_VALUE,
-                                1,
-                                offset)
-                        : new Known(
-                                before.state().after(update),
-                                Math.max(before.leaderEpochSeen(), update.leaderEpoch()),
-                                before.stateEpochSeen(),
-                                before.updateCount() + 1,
-                                before.neededFrom()));
+                new Known(
+                        state,
+                        Math.max(before.leaderEpochSeen(), update.leaderEpoch()),
+                        before.stateEpochSeen(),
+                        before.updateCount() + 1,
+                        before.neededFrom(),
+                        before.hasProgress()
+                                || !state.batches().isEmpty()
+                                || state.startOffset() != before.state().startOffset()));
     }
 
     @Override

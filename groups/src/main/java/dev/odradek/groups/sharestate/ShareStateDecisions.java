@@ -25,9 +25,9 @@ final class ShareStateDecisions {
 
     private ShareStateDecisions() {}
 
-    /// The group reads the partition from an offset on, whatever was before. Where no offset is
-    /// given, what was before stays: a group that has no answer yet asks again, and the first
-    /// question may come last, when members have settled records already.
+    /// Replaces the state with an empty one at the given start offset. A request that timed out is
+    /// sent again, and either copy may arrive last, when members have already settled records. Such
+    /// a duplicate succeeds without changing anything.
     static InitializeShareGroupStateResponse.PartitionResult initialize(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -40,7 +40,7 @@ final class ShareStateDecisions {
         var answer =
                 new InitializeShareGroupStateResponse.PartitionResult().partition(key.partition());
         ShareState before = shard.state(key);
-        if (before != null && asked.startOffset() == UNKNOWN) {
+        if (before != null && shard.hasProgress(key) && isDuplicate(asked, before)) {
             return answer;
         }
         var state =
@@ -57,6 +57,16 @@ final class ShareStateDecisions {
         return answer;
     }
 
+    /// Only a reset discards progress, and a reset has an offset and a new state epoch: the group
+    /// epoch rises when the members that made the progress leave.
+    private static boolean isDuplicate(
+            InitializeShareGroupStateRequest.PartitionData request, ShareState state) {
+        return request.startOffset() == UNKNOWN
+                || (request.stateEpoch() != NO_EPOCH && request.stateEpoch() == state.stateEpoch());
+    }
+
+    /// Merges a leader's changes into the state. Writes can arrive out of order after a time-out,
+    /// so the state only moves forward.
     static WriteShareGroupStateResponse.PartitionResult write(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -68,23 +78,51 @@ final class ShareStateDecisions {
         }
         Refusal refusal = refusal(shard, key, asked.leaderEpoch(), asked.stateEpoch());
         List<StateBatch> batches = asked.stateBatches().stream().map(StateBatch::of).toList();
+        if (refusal == null && isOfDeletedState(asked, state)) {
+            refusal =
+                    new Refusal(
+                            ErrorCode.FENCED_STATE_EPOCH, ErrorCode.FENCED_STATE_EPOCH.message());
+        }
         if (refusal == null) {
             refusal = refusal(batches);
         }
         if (refusal != null) {
             return refusal.answer(ShareStateApis.WRITE, key);
         }
+        var update =
+                new ShareUpdateValue()
+                        .leaderEpoch(state.leaderEpoch())
+                        .startOffset(asked.startOffset())
+                        .deliveryCompleteCount(asked.deliveryCompleteCount());
+        keepPosition(update, state);
         change(
                 shard,
                 key,
                 state,
-                new ShareUpdateValue()
-                        .leaderEpoch(state.leaderEpoch())
-                        .startOffset(asked.startOffset())
-                        .deliveryCompleteCount(asked.deliveryCompleteCount()),
-                batches,
+                update,
+                StateBatches.keepSettled(state.batches(), batches),
                 result);
         return new WriteShareGroupStateResponse.PartitionResult().partition(key.partition());
+    }
+
+    /// A leader writes with the state epoch that it has read. A higher epoch than the current one
+    /// comes from a deleted group of the same name.
+    private static boolean isOfDeletedState(
+            WriteShareGroupStateRequest.PartitionData request, ShareState state) {
+        return state.stateEpoch() != NO_EPOCH && request.stateEpoch() > state.stateEpoch();
+    }
+
+    /// Prevents an update from lowering the start offset, or the number of completed deliveries
+    /// after the same start offset.
+    private static void keepPosition(ShareUpdateValue update, ShareState state) {
+        long startOffset = update.startOffset();
+        if (startOffset == StateBatches.SAME_START_OFFSET || startOffset == state.startOffset()) {
+            update.deliveryCompleteCount(
+                    Math.max(update.deliveryCompleteCount(), state.deliveryCompleteCount()));
+        } else if (startOffset < state.startOffset()) {
+            update.startOffset(state.startOffset())
+                    .deliveryCompleteCount(state.deliveryCompleteCount());
+        }
     }
 
     /// Fences the leaders before the one that asks.

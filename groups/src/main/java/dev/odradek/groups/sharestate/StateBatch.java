@@ -12,6 +12,13 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short deliveryCount)
         implements Comparable<StateBatch> {
 
+    private static final byte ACKNOWLEDGED = 2;
+
+    /// Whether the records are never delivered again.
+    boolean isSettled() {
+        return deliveryState >= ACKNOWLEDGED;
+    }
+
     /// Whether no offset is in it, as only a broken request can have it.
     boolean isEmpty() {
         return lastOffset < firstOffset;

@@ -55,6 +55,51 @@ final class StateBatches {
         return passed;
     }
 
+    /// Adds the batches that keep settled records settled in [#combine], where the higher delivery
+    /// count wins. A late release can have a higher count than the acceptance that followed it, if
+    /// the leader loaded the state again in between. The correction goes into the log, so Kafka
+    /// replays it to the same state.
+    ///
+    /// @param known by rising offset, without an offset in common
+    static List<StateBatch> keepSettled(List<StateBatch> known, List<StateBatch> newer) {
+        var all = new ArrayList<>(newer);
+        for (StateBatch batch : newer) {
+            for (int i = firstReaching(known, batch.firstOffset());
+                    i < known.size() && known.get(i).firstOffset() <= batch.lastOffset();
+                    i++) {
+                StateBatch stored = known.get(i);
+                StateBatch settled = stored.isSettled() ? stored : batch;
+                StateBatch other = stored.isSettled() ? batch : stored;
+                if (settled.isSettled()
+                        && !other.isSettled()
+                        && other.compareDelivery(settled) > 0) {
+                    all.add(
+                            new StateBatch(
+                                    Math.max(stored.firstOffset(), batch.firstOffset()),
+                                    Math.min(stored.lastOffset(), batch.lastOffset()),
+                                    settled.deliveryState(),
+                                    other.deliveryCount()));
+                }
+            }
+        }
+        return all;
+    }
+
+    /// Index of the first batch that ends at or after `offset`, or the size of the list.
+    private static int firstReaching(List<StateBatch> sorted, long offset) {
+        int low = 0;
+        int high = sorted.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (sorted.get(middle).lastOffset() < offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     /// What the sweep has before it. Most of it is in order from the beginning; only what is cut on
     /// the way has to find its place.
     private static final class Ahead {

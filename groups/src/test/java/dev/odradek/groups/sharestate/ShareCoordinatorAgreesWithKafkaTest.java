@@ -157,15 +157,22 @@ class ShareCoordinatorAgreesWithKafkaTest {
         }
 
         private void initialize(Uuid topicId, int partition) {
-            // Asked again without an offset, Kafka forgets what was settled.
-            int lowest = scenario.isInitialized(topicId, partition) ? 0 : -1;
+            int stateEpoch = random.nextInt(5) - 1;
+            long startOffset = random.nextInt(-1, OFFSETS / 2);
+            ShareState state = scenario.state(topicId, partition);
+            if (state != null
+                    && scenario.hasProgress(topicId, partition)
+                    && (startOffset == -1 || stateEpoch == state.stateEpoch())) {
+                // A duplicate, for which Kafka discards the progress.
+                return;
+            }
             compare(
                     ShareStateApis.INITIALIZE,
                     topicId,
                     new InitializeShareGroupStateRequest.PartitionData()
                             .partition(partition)
-                            .stateEpoch(random.nextInt(5) - 1)
-                            .startOffset(random.nextInt(lowest, OFFSETS - 1)),
+                            .stateEpoch(stateEpoch)
+                            .startOffset(startOffset),
                     r -> new InitializeShareGroupStateRequestData(r, VERSION),
                     ShareCoordinatorShard::initializeState,
                     r -> InitializeShareGroupStateResponse.read(r, VERSION));
@@ -205,26 +212,42 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     r -> ReadShareGroupStateSummaryResponse.read(r, NEWER_VERSION));
         }
 
+        /// Leaves out late writes, which set Kafka's state back: see [ShareCoordinatorShardTest].
         private void write(Uuid topicId, int partition) {
+            ShareState state = scenario.state(topicId, partition);
+            int stateEpoch = state == null ? 0 : state.stateEpoch();
+            long startOffset = state == null ? -1 : state.startOffset();
+            int completed = state == null ? -1 : state.deliveryCompleteCount();
+            boolean advances = random.nextInt(4) == 0;
             var batches = new ArrayList<WriteShareGroupStateRequest.StateBatch>();
             for (int i = random.nextInt(5); i > 0; i--) {
                 int first = random.nextInt(OFFSETS);
+                byte deliveryState = DELIVERY_STATES[random.nextInt(3)];
                 batches.add(
                         new WriteShareGroupStateRequest.StateBatch()
                                 .firstOffset(first)
                                 .lastOffset(first + random.nextInt(8))
-                                .deliveryState(DELIVERY_STATES[random.nextInt(3)])
-                                .deliveryCount((short) (1 + random.nextInt(3))));
+                                .deliveryState(deliveryState)
+                                .deliveryCount(
+                                        (short)
+                                                ((deliveryState == 0 ? 1 : 2)
+                                                        + random.nextInt(2))));
             }
             compare(
                     ShareStateApis.WRITE,
                     topicId,
                     new WriteShareGroupStateRequest.PartitionData()
                             .partition(partition)
-                            .stateEpoch(random.nextInt(3) == 0 ? random.nextInt(5) - 1 : 4)
+                            .stateEpoch(
+                                    random.nextInt(3) == 0
+                                            ? random.nextInt(-1, stateEpoch + 1)
+                                            : stateEpoch)
                             .leaderEpoch(random.nextInt(3) == 0 ? random.nextInt(6) - 1 : 5)
-                            .startOffset(random.nextInt(OFFSETS / 2) - 1)
-                            .deliveryCompleteCount(random.nextInt(10) - 1)
+                            .startOffset(
+                                    advances
+                                            ? startOffset + 1 + random.nextInt(3)
+                                            : random.nextBoolean() ? startOffset : -1)
+                            .deliveryCompleteCount((advances ? -1 : completed) + random.nextInt(10))
                             .stateBatches(batches),
                     r -> new WriteShareGroupStateRequestData(r, NEWER_VERSION),
                     ShareCoordinatorShard::writeState,

@@ -1,6 +1,7 @@
 package dev.odradek.groups.sharestate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.wire.ErrorCode;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is beyond the comparison with Kafka's own coordinator: logs that fail, and what that one
 /// should not do.
@@ -32,12 +35,31 @@ class ShareCoordinatorShardTest {
     }
 
     private void initialize(int partition) {
-        scenario.ask(
-                ShareStateApis.INITIALIZE,
-                TOPIC,
-                new InitializeShareGroupStateRequest.PartitionData()
-                        .partition(partition)
-                        .startOffset(0));
+        initialize(partition, 0, 0);
+    }
+
+    private void initialize(int partition, int stateEpoch, long startOffset) {
+        var response =
+                scenario.ask(
+                        ShareStateApis.INITIALIZE,
+                        TOPIC,
+                        new InitializeShareGroupStateRequest.PartitionData()
+                                .partition(partition)
+                                .stateEpoch(stateEpoch)
+                                .startOffset(startOffset));
+        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.NONE);
+    }
+
+    private ErrorCode write(WriteShareGroupStateRequest.PartitionData data) {
+        return ErrorCode.of(scenario.ask(ShareStateApis.WRITE, TOPIC, data).errorCode());
+    }
+
+    private int completedDeliveries() {
+        return scenario.ask(
+                        ShareStateApis.SUMMARIZE,
+                        TOPIC,
+                        new ReadShareGroupStateSummaryRequest.PartitionData())
+                .deliveryCompleteCount();
     }
 
     private static WriteShareGroupStateRequest.PartitionData data(long first, long last) {
@@ -124,6 +146,100 @@ class ShareCoordinatorShardTest {
         assertThat(read()).isEqualTo(before);
     }
 
+    /// The number of writes decides whether the last record is an update or a snapshot.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void ignoresDuplicateResetAfterProgress(int writes) {
+        initialize(0, 1, 5);
+        for (int i = 0; i < writes; i++) {
+            write(data(5 + i, 5 + i).stateEpoch(1).startOffset(5 + i));
+        }
+        var before = read();
+        scenario.advance(PRUNE_MS, _ -> {});
+        scenario.load();
+
+        initialize(0, 1, 5);
+        assertThat(read()).isEqualTo(before);
+
+        initialize(0, 2, 3);
+        assertThat(read().startOffset()).isEqualTo(3);
+        assertThat(read().stateBatches()).isEmpty();
+    }
+
+    @Test
+    void keepsStoredStartOffsetWhenInitializationIsRepeated() {
+        initialize(0, 1, -1);
+        write(data(0, 0).stateBatches(List.of()).stateEpoch(1).startOffset(40));
+
+        initialize(0, 1, -1);
+
+        assertThat(read().startOffset()).isEqualTo(40);
+    }
+
+    /// Kafka's group coordinator does not raise the epoch between two resets.
+    @Test
+    void appliesSecondResetOfSameEpochWithoutProgress() {
+        initialize(0, 1, 5);
+        scenario.ask(
+                ShareStateApis.READ,
+                TOPIC,
+                new ReadShareGroupStateRequest.PartitionData().leaderEpoch(3));
+
+        initialize(0, 1, 2);
+
+        assertThat(read().startOffset()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void lateWriteLowersNeitherStartOffsetNorCompletedDeliveries(int earlierWrites) {
+        for (int i = 0; i < earlierWrites; i++) {
+            write(i, i);
+        }
+        write(data(1000, 1009).startOffset(1000).deliveryCompleteCount(10));
+
+        assertThat(write(data(0, 49).startOffset(0).deliveryCompleteCount(50)))
+                .isEqualTo(ErrorCode.NONE);
+        write(data(1000, 1001).startOffset(1000).deliveryCompleteCount(2));
+        scenario.load();
+
+        assertThat(read().startOffset()).isEqualTo(1000);
+        assertThat(read().stateBatches())
+                .extracting(batch -> tuple(batch.firstOffset(), batch.lastOffset()))
+                .containsExactly(tuple(1000L, 1009L));
+        assertThat(completedDeliveries()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void releaseWithHigherDeliveryCountDoesNotUndoAcceptance(boolean releaseIsFirst) {
+        var release = data(0, 9);
+        release.stateBatches().getFirst().deliveryState((byte) 0).deliveryCount((short) 3);
+        var accept = data(3, 4);
+
+        write(releaseIsFirst ? release : accept);
+        write(releaseIsFirst ? accept : release);
+        scenario.load();
+
+        assertThat(read().stateBatches())
+                .extracting(batch ->
+                        batch.firstOffset()
+                                + "-"
+                                + batch.lastOffset()
+                                + ":"
+                                + batch.deliveryState())
+                .containsExactly("0-2:0", "3-4:2", "5-9:0");
+    }
+
+    @Test
+    void rejectsWriteOfDeletedGroupWithHigherEpoch() {
+        initialize(0, 2, 0);
+
+        assertThat(write(data(100, 109).startOffset(100).stateEpoch(40)))
+                .isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
+        assertThat(read().startOffset()).isZero();
+    }
+
     /// Deletions are told to those who lead at the moment.
     @Test
     void topicsThatWentWhileNobodyLedAreForgottenLater() {
@@ -151,8 +267,8 @@ class ShareCoordinatorShardTest {
         scenario.advance(PRUNE_MS, _ -> {});
         assertThat(scenario.discardedBefore()).isEqualTo(1);
 
-        initialize(0);
-        initialize(1);
+        initialize(0, 1, 0);
+        initialize(1, 1, 0);
         scenario.advance(PRUNE_MS, _ -> {});
         assertThat(scenario.discardedBefore()).isEqualTo(scenario.log().size() - 2);
     }

@@ -96,9 +96,13 @@ final class ShareScenario {
         return discardedBefore;
     }
 
-    /// Whether there is state of the group for a partition.
-    boolean isInitialized(Uuid topicId, int partition) {
-        return shares.state(new SharePartitionKey(GROUP, topicId, partition)) != null;
+    /// The group's state of a partition; null if it has none.
+    @Nullable ShareState state(Uuid topicId, int partition) {
+        return shares.state(new SharePartitionKey(GROUP, topicId, partition));
+    }
+
+    boolean hasProgress(Uuid topicId, int partition) {
+        return shares.hasProgress(new SharePartitionKey(GROUP, topicId, partition));
     }
 
     /// From now on appends fail; null for not any more.
