@@ -27,15 +27,42 @@ public final class ScenarioShareStates implements ShareStates {
     /// A question that waits.
     ///
     /// @param partitions by group and topic, with the start offset where there is one
+    /// @param stateEpoch the highest of an initialization
     public record Question(
-            boolean deletes, Map<String, Map<Integer, Long>> partitions, Consumer<ErrorCode> then) {
+            boolean deletes,
+            Map<String, Map<Integer, Long>> partitions,
+            int stateEpoch,
+            Consumer<ErrorCode> then) {
         /// @param error of all partitions
         public void answer(ErrorCode error) {
             then.accept(error);
         }
     }
 
+    private record Summary(
+            ReadShareGroupStateSummaryRequest request,
+            Consumer<ReadShareGroupStateSummaryResponse> then) {}
+
     private final List<Question> questions = new ArrayList<>();
+    private final List<Summary> summaries = new ArrayList<>();
+
+    /// Responds to the waiting ReadShareGroupStateSummary requests, alike for all partitions.
+    ///
+    /// @return the number of requests
+    public int summarizeAll(int stateEpoch, long startOffset) {
+        List<Summary> waiting = List.copyOf(summaries);
+        summaries.clear();
+        for (Summary each : waiting) {
+            var response =
+                    Apis.READ_SHARE_GROUP_STATE_SUMMARY.errorReply(
+                            each.request(), (short) 0, ErrorCode.NONE);
+            for (var topic : response.results()) {
+                topic.partitions().forEach(p -> p.stateEpoch(stateEpoch).startOffset(startOffset));
+            }
+            each.then().accept(response);
+        }
+        return waiting.size();
+    }
 
     /// Those that wait, oldest first; the caller takes them out.
     public List<Question> questions() {
@@ -59,7 +86,13 @@ public final class ScenarioShareStates implements ShareStates {
             topic.partitions().forEach(p -> offsets.put(p.partition(), p.startOffset()));
             partitions.put(key(request.groupId(), topic.topicId()), offsets);
         }
-        ask(false, partitions, Apis.INITIALIZE_SHARE_GROUP_STATE, request, then);
+        int stateEpoch =
+                request.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .mapToInt(InitializeShareGroupStateRequest.PartitionData::stateEpoch)
+                        .max()
+                        .orElseThrow();
+        ask(false, partitions, stateEpoch, Apis.INITIALIZE_SHARE_GROUP_STATE, request, then);
     }
 
     @Override
@@ -71,7 +104,7 @@ public final class ScenarioShareStates implements ShareStates {
             topic.partitions().forEach(p -> offsets.put(p.partition(), -1L));
             partitions.put(key(request.groupId(), topic.topicId()), offsets);
         }
-        ask(true, partitions, Apis.DELETE_SHARE_GROUP_STATE, request, then);
+        ask(true, partitions, -1, Apis.DELETE_SHARE_GROUP_STATE, request, then);
     }
 
     public static String key(String groupId, Uuid topicId) {
@@ -81,6 +114,7 @@ public final class ScenarioShareStates implements ShareStates {
     private <Q extends Message, R extends Message> void ask(
             boolean deletes,
             Map<String, Map<Integer, Long>> partitions,
+            int stateEpoch,
             Api<Q, R> api,
             Q request,
             Consumer<R> then) {
@@ -88,6 +122,7 @@ public final class ScenarioShareStates implements ShareStates {
                 new Question(
                         deletes,
                         partitions,
+                        stateEpoch,
                         error -> then.accept(api.errorReply(request, (short) 0, error))));
     }
 
@@ -107,6 +142,6 @@ public final class ScenarioShareStates implements ShareStates {
     public void summarize(
             ReadShareGroupStateSummaryRequest request,
             Consumer<ReadShareGroupStateSummaryResponse> then) {
-        throw new AssertionError("a group coordinator reads no state");
+        summaries.add(new Summary(request, then));
     }
 }

@@ -11,6 +11,7 @@ import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.shard.UndoMap;
 import dev.odradek.groups.shard.UndoValue;
+import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
@@ -31,6 +32,13 @@ public final class ShareGroup implements Group {
     private final UndoValue<ConsumerGroup.Epochs> epochs;
     private final UndoValue<StatePartitions> state;
 
+    /// The latest initialization of each partition, until it has succeeded. Not in the log: the
+    /// next coordinator starts again with the current group epoch.
+    private final UndoMap<SharePartitionKey, Initialization> pending;
+
+    /// Wall time of the last [StateKeeping#audit].
+    private long auditedMs;
+
     /// The metadata that [ConsumerGroup.Epochs#metadataHash] was compared with last, and its hash
     /// then.
     private long checkedVersion = -1;
@@ -43,6 +51,7 @@ public final class ShareGroup implements Group {
         targets = new UndoMap<>(undo);
         epochs = new UndoValue<>(undo, ConsumerGroup.Epochs.INITIAL);
         state = new UndoValue<>(undo, StatePartitions.NONE);
+        pending = new UndoMap<>(undo);
     }
 
     /// A view; not to be held across a change.
@@ -98,6 +107,31 @@ public final class ShareGroup implements Group {
 
     void state(StatePartitions newState) {
         state.set(newState);
+    }
+
+    UndoMap<SharePartitionKey, Initialization> pending() {
+        return pending;
+    }
+
+    boolean isPending(SharePartitionKey key, @Nullable Initialization initialization) {
+        return initialization != null && initialization.equals(pending.get(key));
+    }
+
+    /// Drops the pending initializations of topics whose state is deleted.
+    void cancelPending(Set<Uuid> topicIds) {
+        for (SharePartitionKey key : List.copyOf(pending.view().keySet())) {
+            if (topicIds.contains(key.topicId())) {
+                pending.remove(key);
+            }
+        }
+    }
+
+    long auditedMs() {
+        return auditedMs;
+    }
+
+    void auditedMs(long nowMs) {
+        auditedMs = nowMs;
     }
 
     /// Whether the group epoch is known to fit to this version of the topics.

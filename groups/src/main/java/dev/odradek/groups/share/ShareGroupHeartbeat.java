@@ -191,7 +191,9 @@ public final class ShareGroupHeartbeat {
                 group.state()
                         .missing(
                                 group.topics(), view, result.nowMs(), settings.initializeRetryMs());
-        if (!missing.isEmpty()) {
+        if (missing.isEmpty()) {
+            keeping.audit(group, settings.initializeRetryMs(), result);
+        } else {
             keeping.begin(group, missing, result);
         }
 

@@ -4,6 +4,7 @@ import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
@@ -21,6 +22,7 @@ import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareG
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,11 +39,17 @@ public final class ShareGroupOffsets {
 
     private final ShareGroupStore store;
     private final StateKeeping keeping;
+    private final StateRequests requests;
     private final Supplier<TopicsView> topics;
 
-    ShareGroupOffsets(ShareGroupStore store, StateKeeping keeping, Supplier<TopicsView> topics) {
+    ShareGroupOffsets(
+            ShareGroupStore store,
+            StateKeeping keeping,
+            StateRequests requests,
+            Supplier<TopicsView> topics) {
         this.store = store;
         this.keeping = keeping;
+        this.requests = requests;
         this.topics = topics;
     }
 
@@ -110,7 +118,7 @@ public final class ShareGroupOffsets {
         TopicsView view = topics.get();
         var response = new AlterShareGroupOffsetsResponse();
         var asked = new HashMap<Uuid, StatePartitions.Topic>();
-        var offsets = new HashMap<Uuid, Map<Integer, Long>>();
+        var offsets = new LinkedHashMap<SharePartitionKey, Long>();
         for (var topic : request.topics()) {
             Uuid id = view.idOf(topic.topicName());
             int count = id.isZero() ? 0 : view.partitionCount(id);
@@ -129,28 +137,28 @@ public final class ShareGroupOffsets {
                                                 ? ErrorCode.NONE
                                                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
                 if (exists) {
-                    offsets.computeIfAbsent(id, _ -> new HashMap<>())
-                            .put(index, partition.startOffset());
+                    offsets.put(new SharePartitionKey(groupId, id, index), partition.startOffset());
+                    asked.computeIfAbsent(
+                                    id,
+                                    _ ->
+                                            new StatePartitions.Topic(
+                                                    topic.topicName(), new HashSet<>()))
+                            .partitions()
+                            .add(index);
                 }
-            }
-            Map<Integer, Long> ofTopic = offsets.get(id);
-            if (ofTopic != null) {
-                asked.put(
-                        id,
-                        new StatePartitions.Topic(
-                                topic.topicName(), new HashSet<>(ofTopic.keySet())));
             }
             response.responses().add(answered);
         }
         if (asked.isEmpty()) {
             result.complete(future, response);
         } else {
-            keeping.begin(
+            keeping.reset(
                     store.getOrCreate(groupId),
                     asked,
                     offsets,
                     future,
-                    (answer, next) -> next.complete(future, withErrors(response, answer)),
+                    (results, next) ->
+                            next.complete(future, withErrors(groupId, response, results)),
                     result);
         }
     }
@@ -168,13 +176,14 @@ public final class ShareGroupOffsets {
     }
 
     private static AlterShareGroupOffsetsResponse withErrors(
-            AlterShareGroupOffsetsResponse response, StateKeeping.Answer answer) {
+            String groupId, AlterShareGroupOffsetsResponse response, StateResults results) {
         for (var topic : response.responses()) {
-            Map<Integer, ErrorCode> errors =
-                    answer.errors().getOrDefault(topic.topicId(), Map.of());
             topic.partitions()
                     .replaceAll(partition -> {
-                        ErrorCode error = errors.get(partition.partitionIndex());
+                        var key =
+                                new SharePartitionKey(
+                                        groupId, topic.topicId(), partition.partitionIndex());
+                        ErrorCode error = results.errors().get(key);
                         return error == null
                                 ? partition
                                 : altered(partition.partitionIndex(), error);
@@ -204,10 +213,9 @@ public final class ShareGroupOffsets {
         for (var topic : request.topics()) {
             String name = topic.topicName();
             Uuid id = view.idOf(name);
-            StatePartitions.Topic kept = state.initialized().get(id);
-            if (kept == null && state.deleting().containsKey(id)) {
-                kept = everywhere.get(id);
-            }
+            boolean hasState =
+                    state.initialized().containsKey(id) || state.deleting().containsKey(id);
+            StatePartitions.Topic kept = hasState ? everywhere.get(id) : null;
             if (kept != null) {
                 names.put(id, name);
                 partitions.put(id, kept.partitions());
@@ -227,27 +235,27 @@ public final class ShareGroupOffsets {
             result.complete(future, response);
             return;
         }
+        group.cancelPending(names.keySet());
         store.write(group, state.delete(names), result);
-        keeping.end(
+        requests.delete(
                 groupId,
                 partitions,
                 future,
-                (answer, next) -> onDeleted(groupId, names, answer, response, future, next),
+                (results, next) -> onDeleted(groupId, names, results, response, future, next),
                 result);
     }
 
     private void onDeleted(
             String groupId,
             Map<Uuid, String> names,
-            StateKeeping.Answer answer,
+            StateResults results,
             DeleteShareGroupOffsetsResponse response,
             ResponseFuture<DeleteShareGroupOffsetsResponse> future,
             CoordinatorResult next) {
         var topics = new ArrayList<DeleteShareGroupOffsetsResponseTopic>();
         var gone = new HashSet<Uuid>();
         names.forEach((id, name) -> {
-            Map<Integer, ErrorCode> errors = answer.errors().getOrDefault(id, Map.of());
-            ErrorCode error = errors.isEmpty() ? ErrorCode.NONE : errors.values().iterator().next();
+            ErrorCode error = results.firstError(key -> key.topicId().equals(id));
             topics.add(deleted(id, name, error));
             if (error == ErrorCode.NONE) {
                 gone.add(id);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("coordinator queue")
 public final class ShareGroups {
     private final ShareGroupStore store;
-    private final StateKeeping keeping;
+    private final StateRequests requests;
     private final Supplier<TopicsView> topics;
     private final ShareGroupHeartbeat heartbeat;
     private final ShareGroupDescribe describe;
@@ -43,10 +43,11 @@ public final class ShareGroups {
             Runnable onRebalance) {
         this.topics = topics;
         store = new ShareGroupStore(directory, context.undo());
-        keeping = new StateKeeping(store, states, context.reentry());
+        requests = new StateRequests(states, context.reentry());
+        var keeping = new StateKeeping(store, requests);
         heartbeat = new ShareGroupHeartbeat(store, settings, keeping, topics, onRebalance);
         describe = new ShareGroupDescribe(store, topics);
-        offsets = new ShareGroupOffsets(store, keeping, topics);
+        offsets = new ShareGroupOffsets(store, keeping, requests, topics);
     }
 
     public ShareGroupHeartbeat heartbeat() {
@@ -79,7 +80,7 @@ public final class ShareGroups {
     }
 
     public void onUnloaded(CoordinatorResult result) {
-        keeping.onUnloaded(result);
+        requests.onUnloaded(result);
     }
 
     public void onTimer(ShareTimer timer, CoordinatorResult result) {
@@ -102,6 +103,7 @@ public final class ShareGroups {
     public void onTopicsDeleted(Collection<Uuid> deleted, CoordinatorResult result) {
         Set<Uuid> ids = new HashSet<>(deleted);
         for (ShareGroup group : store.all()) {
+            group.cancelPending(ids);
             StatePartitions before = group.state();
             StatePartitions now = before.without(ids);
             if (!now.equals(before)) {
@@ -132,6 +134,7 @@ public final class ShareGroups {
                             names.put(id, topic.name());
                             partitions.put(id, topic.partitions());
                         });
+                group.cancelPending(names.keySet());
                 store.write(group, StatePartitions.NONE.delete(names), result);
                 if (!partitions.isEmpty()) {
                     asked.put(groupId, partitions);
@@ -145,15 +148,15 @@ public final class ShareGroups {
         var errors = new HashMap<String, ErrorCode>();
         var missing = new HashSet<>(asked.keySet());
         asked.forEach((groupId, partitions) ->
-                keeping.end(
+                requests.delete(
                         groupId,
                         partitions,
                         waiting,
-                        (answer, next) -> {
-                            answer.errors().values().stream()
-                                    .flatMap(ofTopic -> ofTopic.values().stream())
-                                    .findFirst()
-                                    .ifPresent(error -> errors.put(groupId, error));
+                        (results, next) -> {
+                            ErrorCode error = results.firstError(_ -> true);
+                            if (error != ErrorCode.NONE) {
+                                errors.put(groupId, error);
+                            }
                             missing.remove(groupId);
                             if (missing.isEmpty()) {
                                 then.accept(errors, next);

@@ -1,203 +1,251 @@
 package dev.odradek.groups.share;
 
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.consumer.ConsumerGroup;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
-import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.groups.share.StatePartitions.Topic;
+import dev.odradek.groups.share.StateRequests.Summary;
+import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
-import dev.odradek.wire.message.DeleteShareGroupStateRequest;
-import dev.odradek.wire.message.DeleteShareGroupStateRequest.DeleteStateData;
-import dev.odradek.wire.message.DeleteShareGroupStateResponse;
-import dev.odradek.wire.message.InitializeShareGroupStateRequest;
-import dev.odradek.wire.message.InitializeShareGroupStateRequest.InitializeStateData;
-import dev.odradek.wire.message.InitializeShareGroupStateResponse;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/// Has the share coordinators begin and end to keep state for a group. The group's log says first
-/// what they are asked for, so that another node can go on.
+/// Initializes the state of a group's partitions at the share coordinators.
+///
+/// A request that timed out can still arrive later. Three rules make that harmless:
+///
+/// - A retry repeats the [Initialization], a reset has a new epoch, and only a response to a
+///   partition's latest initialization makes it assignable. So a late request is either a duplicate
+///   or fenced.
+/// - A late initialization of a deleted group leaves state that fences the next group of that name.
+///   That group raises its epoch above the state's.
+/// - A late deletion removes state that is in use. [#audit] finds that and initializes it again.
+@OwnedBy("coordinator queue")
 final class StateKeeping {
-    /// Nobody knows where the group is to begin: whoever leads the partition looks for it in the
-    /// group's settings.
-    static final long UNKNOWN_OFFSET = -1;
-
-    /// What share coordinators said.
-    ///
-    /// @param errors by topic and partition, of those that failed
-    record Answer(Map<Uuid, Set<Integer>> done, Map<Uuid, Map<Integer, ErrorCode>> errors) {
-        private Answer() {
-            this(new HashMap<>(), new HashMap<>());
-        }
-
-        private void add(Uuid topicId, int partition, short errorCode) {
-            ErrorCode error = ErrorCode.of(errorCode);
-            if (error == ErrorCode.NONE) {
-                done.computeIfAbsent(topicId, _ -> new HashSet<>()).add(partition);
-            } else {
-                errors.computeIfAbsent(topicId, _ -> new HashMap<>()).put(partition, error);
-            }
-        }
-
-        private Map<Uuid, Set<Integer>> failed() {
-            var failed = new HashMap<Uuid, Set<Integer>>();
-            errors.forEach((id, partitions) -> failed.put(id, partitions.keySet()));
-            return failed;
-        }
-    }
+    /// A group epoch above this would leave too little room before it overflows.
+    private static final int ADOPTED_EPOCH_MAX = Integer.MAX_VALUE / 2;
 
     private final ShareGroupStore store;
-    private final ShareStates states;
-    private final Reentry reentry;
+    private final StateRequests requests;
 
-    /// One entry for each question that a client waits for.
-    private final List<ResponseFuture<?>> waitingClients = new ArrayList<>();
-
-    StateKeeping(ShareGroupStore store, ShareStates states, Reentry reentry) {
-        this.store = store;
-        this.states = states;
-        this.reentry = reentry;
-    }
-
-    /// Begins with partitions that members read and nothing is kept for yet.
-    void begin(
-            ShareGroup group, Map<Uuid, StatePartitions.Topic> topics, CoordinatorResult result) {
-        var offsets = new HashMap<Uuid, Map<Integer, Long>>();
-        topics.forEach((id, topic) ->
-                topic.partitions()
-                        .forEach(partition ->
-                                offsets.computeIfAbsent(id, _ -> new HashMap<>())
-                                        .put(partition, UNKNOWN_OFFSET)));
-        begin(group, topics, offsets, ResponseFuture.NOBODY, (_, _) -> {}, result);
-    }
-
-    /// Begins at given offsets, and anew if something is kept already.
-    ///
-    /// @param offsets by topic and partition, of all partitions of `topics`
-    /// @param waiting who waits for `then`
-    void begin(
-            ShareGroup group,
-            Map<Uuid, StatePartitions.Topic> topics,
-            Map<Uuid, Map<Integer, Long>> offsets,
+    /// One request, and the client that waits for it.
+    private record Attempt(
+            Map<Uuid, Topic> topics,
+            Map<SharePartitionKey, Initialization> partitions,
             ResponseFuture<?> waiting,
-            BiConsumer<Answer, CoordinatorResult> then,
-            CoordinatorResult result) {
-        String groupId = group.groupId();
-        int epoch = group.epochs().group();
-        store.write(group, group.state().initialize(topics), result);
-        var request = new InitializeShareGroupStateRequest().groupId(groupId);
-        offsets.forEach((id, partitions) -> {
-            var topic = new InitializeStateData().topicId(id);
-            partitions.forEach((partition, offset) ->
-                    topic.partitions()
-                            .add(
-                                    new InitializeShareGroupStateRequest.PartitionData()
-                                            .partition(partition)
-                                            .stateEpoch(epoch)
-                                            .startOffset(offset)));
-            request.topics().add(topic);
-        });
-        Consumer<InitializeShareGroupStateResponse> onResponse =
-                response -> {
-                    var answer = new Answer();
-                    for (var topic : response.results()) {
-                        topic.partitions()
-                                .forEach(p ->
-                                        answer.add(topic.topicId(), p.partition(), p.errorCode()));
-                    }
-                    resume(
-                            waiting,
-                            next -> {
-                                onBegun(groupId, answer, next);
-                                then.accept(answer, next);
-                            });
-                };
-        onceCommitted(waiting, () -> states.initialize(request, onResponse), result);
+            BiConsumer<StateResults, CoordinatorResult> then) {
+
+        Attempt withEpoch(int stateEpoch) {
+            var raised = new LinkedHashMap<>(partitions);
+            raised.replaceAll((_, each) -> new Initialization(stateEpoch, each.startOffset()));
+            return new Attempt(topics, raised, waiting, then);
+        }
+
+        /// Whether no later request or deletion has superseded this one for a partition.
+        Predicate<SharePartitionKey> isLatest(ShareGroup group) {
+            return key -> group.isPending(key, partitions.get(key));
+        }
     }
 
-    /// What could not be initialized is asked for again with a later heartbeat.
-    private void onBegun(String groupId, Answer answer, CoordinatorResult next) {
+    StateKeeping(ShareGroupStore store, StateRequests requests) {
+        this.store = store;
+        this.requests = requests;
+    }
+
+    /// Initializes partitions that members subscribe to and that have no state yet. A partition
+    /// that was added to a topic of the group starts at offset 0, because producers may write to it
+    /// before the first fetch (KAFKA-20742).
+    void begin(ShareGroup group, Map<Uuid, Topic> topics, CoordinatorResult result) {
+        StatePartitions state = group.state();
+        begin(
+                group,
+                topics,
+                key ->
+                        state.isAdded(key.topicId(), key.partition())
+                                ? 0
+                                : Initialization.BY_AUTO_OFFSET_RESET,
+                result);
+    }
+
+    private void begin(
+            ShareGroup group,
+            Map<Uuid, Topic> topics,
+            Function<SharePartitionKey, Long> startOffset,
+            CoordinatorResult result) {
+        var partitions = new LinkedHashMap<SharePartitionKey, Initialization>();
+        topics.forEach((id, topic) -> {
+            for (int partition : topic.partitions()) {
+                var key = new SharePartitionKey(group.groupId(), id, partition);
+                Initialization pending = group.pending().get(key);
+                partitions.put(
+                        key,
+                        pending != null
+                                ? pending
+                                : new Initialization(
+                                        group.epochs().group(), startOffset.apply(key)));
+            }
+        });
+        send(
+                group,
+                new Attempt(topics, partitions, ResponseFuture.NOBODY, (_, _) -> {}),
+                true,
+                result);
+    }
+
+    /// Replaces the state of partitions with an empty one at the given offsets.
+    ///
+    /// @param offsets of all partitions of `topics`
+    /// @param waiting the client that waits for `then`
+    void reset(
+            ShareGroup group,
+            Map<Uuid, Topic> topics,
+            Map<SharePartitionKey, Long> offsets,
+            ResponseFuture<?> waiting,
+            BiConsumer<StateResults, CoordinatorResult> then,
+            CoordinatorResult result) {
+        int epoch = raiseEpoch(group, 0, result);
+        var partitions = new LinkedHashMap<SharePartitionKey, Initialization>();
+        offsets.forEach((key, offset) -> partitions.put(key, new Initialization(epoch, offset)));
+        send(group, new Attempt(topics, partitions, waiting, then), true, result);
+    }
+
+    /// Raises the group epoch above its current value and above `stateEpoch`, and returns it.
+    private int raiseEpoch(ShareGroup group, int stateEpoch, CoordinatorResult result) {
+        ConsumerGroup.Epochs epochs = group.epochs();
+        int raised = Math.max(epochs.group(), stateEpoch) + 1;
+        store.write(
+                ShareRecords.groupEpoch(group.groupId(), raised, epochs.metadataHash()), result);
+        return raised;
+    }
+
+    /// @param retriesIfFenced whether to try once more, with an epoch above that of the stored
+    ///   state
+    private void send(
+            ShareGroup group, Attempt attempt, boolean retriesIfFenced, CoordinatorResult result) {
+        String groupId = group.groupId();
+        attempt.partitions().forEach(group.pending()::put);
+        store.write(group, group.state().initialize(attempt.topics()), result);
+        requests.initialize(
+                groupId,
+                attempt.partitions(),
+                attempt.waiting(),
+                (results, next) -> {
+                    if (retriesIfFenced && isFenced(results)) {
+                        retryAboveStoredEpoch(groupId, attempt, results, next);
+                    } else {
+                        complete(groupId, attempt, results, next);
+                    }
+                },
+                result);
+    }
+
+    private static boolean isFenced(StateResults results) {
+        return results.errors().containsValue(ErrorCode.FENCED_STATE_EPOCH);
+    }
+
+    private void retryAboveStoredEpoch(
+            String groupId, Attempt attempt, StateResults fenced, CoordinatorResult result) {
+        requests.summarize(
+                groupId,
+                fenced.failed(key -> fenced.errors().get(key) == ErrorCode.FENCED_STATE_EPOCH),
+                attempt.waiting(),
+                (summaries, next) -> {
+                    ShareGroup group = store.get(groupId);
+                    int storedEpoch =
+                            summaries.values().stream()
+                                    .mapToInt(Summary::stateEpoch)
+                                    .max()
+                                    .orElse(Integer.MAX_VALUE);
+                    if (group != null
+                            && storedEpoch <= ADOPTED_EPOCH_MAX
+                            && attempt.partitions().keySet().stream()
+                                    .allMatch(attempt.isLatest(group))) {
+                        send(
+                                group,
+                                attempt.withEpoch(raiseEpoch(group, storedEpoch, next)),
+                                false,
+                                next);
+                    } else {
+                        complete(groupId, attempt, fenced, next);
+                    }
+                },
+                result);
+    }
+
+    /// A later heartbeat retries the partitions that failed, unless a client gets the error.
+    private void complete(
+            String groupId, Attempt attempt, StateResults results, CoordinatorResult next) {
         ShareGroup group = store.get(groupId);
         if (group != null) {
+            Predicate<SharePartitionKey> isLatest = attempt.isLatest(group);
             StatePartitions before = group.state();
-            StatePartitions now = before.answered(answer.done(), answer.failed());
+            StatePartitions now =
+                    before.answered(results.succeeded(isLatest), results.failed(isLatest));
             if (!now.equals(before)) {
                 store.write(group, now, next);
             }
-        }
-    }
-
-    /// Ends with partitions; the caller has noted in the log that they are deleted.
-    ///
-    /// @param waiting who waits for `then`
-    void end(
-            String groupId,
-            Map<Uuid, Set<Integer>> partitions,
-            ResponseFuture<?> waiting,
-            BiConsumer<Answer, CoordinatorResult> then,
-            CoordinatorResult result) {
-        var request =
-                new DeleteShareGroupStateRequest()
-                        .groupId(groupId)
-                        .topics(
-                                ShareRecords.byTopic(
-                                        partitions,
-                                        (id, ofTopic) ->
-                                                new DeleteStateData()
-                                                        .topicId(id)
-                                                        .partitions(
-                                                                ofTopic.stream()
-                                                                        .map(StateKeeping::deleted)
-                                                                        .toList())));
-        Consumer<DeleteShareGroupStateResponse> onResponse =
-                response -> {
-                    var answer = new Answer();
-                    for (var topic : response.results()) {
-                        topic.partitions()
-                                .forEach(p ->
-                                        answer.add(topic.topicId(), p.partition(), p.errorCode()));
-                    }
-                    resume(waiting, next -> then.accept(answer, next));
-                };
-        onceCommitted(waiting, () -> states.delete(request, onResponse), result);
-    }
-
-    /// Another node has the groups now.
-    void onUnloaded(CoordinatorResult result) {
-        waitingClients.forEach(client -> result.fail(client, ErrorCode.NOT_COORDINATOR));
-        waitingClients.clear();
-    }
-
-    /// Asks the share coordinators once the log says that they are asked.
-    private void onceCommitted(ResponseFuture<?> waiting, Runnable ask, CoordinatorResult result) {
-        waitingClients.add(waiting);
-        result.whenCommitted((error, next) -> {
-            if (error == ErrorCode.NONE) {
-                ask.run();
-            } else {
-                waitingClients.remove(waiting);
-                next.fail(waiting, error);
+            boolean hasClient = !attempt.waiting().equals(ResponseFuture.NOBODY);
+            for (SharePartitionKey key : attempt.partitions().keySet()) {
+                if (isLatest.test(key)
+                        && (hasClient || now.isInitialized(key.topicId(), key.partition()))) {
+                    group.pending().remove(key);
+                }
             }
-        });
+        }
+        attempt.then().accept(results, next);
     }
 
-    /// Called by any thread.
-    private void resume(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
-        reentry.decide(
-                waiting,
-                next -> {
-                    waitingClients.remove(waiting);
-                    decision.accept(next);
+    /// Checks that the share coordinators still have the state of the group's partitions, at most
+    /// once in `intervalMs`. Leaders cannot serve a partition without it.
+    void audit(ShareGroup group, long intervalMs, CoordinatorResult result) {
+        String groupId = group.groupId();
+        StatePartitions state = group.state();
+        long lastMs = Math.max(group.auditedMs(), state.atMs());
+        if (Math.abs(result.nowMs() - lastMs) < intervalMs
+                || state.initialized().isEmpty()
+                || !requests.isIdle(groupId)) {
+            return;
+        }
+        group.auditedMs(result.nowMs());
+        requests.summarize(
+                groupId,
+                state.assignable(),
+                ResponseFuture.NOBODY,
+                (summaries, next) -> restoreMissing(groupId, summaries, next),
+                result);
+    }
+
+    private void restoreMissing(
+            String groupId, Map<SharePartitionKey, Summary> summaries, CoordinatorResult next) {
+        ShareGroup group = store.get(groupId);
+        if (group == null || group.isEmpty()) {
+            return;
+        }
+        var missing = new HashMap<Uuid, Topic>();
+        group.state()
+                .initialized()
+                .forEach((id, topic) -> {
+                    Set<Integer> partitions =
+                            topic.partitions().stream()
+                                    .filter(p ->
+                                            summaries.get(new SharePartitionKey(groupId, id, p))
+                                                            instanceof Summary read
+                                                    && read.isMissing())
+                                    .collect(Collectors.toSet());
+                    if (!partitions.isEmpty()) {
+                        missing.put(id, new Topic(topic.name(), partitions));
+                    }
                 });
-    }
-
-    private static DeleteShareGroupStateRequest.PartitionData deleted(int partition) {
-        return new DeleteShareGroupStateRequest.PartitionData().partition(partition);
+        if (!missing.isEmpty()) {
+            begin(group, missing, _ -> Initialization.BY_AUTO_OFFSET_RESET, next);
+        }
     }
 }

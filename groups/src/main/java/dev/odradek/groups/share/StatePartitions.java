@@ -66,6 +66,16 @@ record StatePartitions(
         return missing;
     }
 
+    boolean isInitialized(Uuid topicId, int partition) {
+        return has(initialized, topicId, partition);
+    }
+
+    /// Whether the group knew the topic before this partition.
+    boolean isAdded(Uuid topicId, int partition) {
+        return initialized.containsKey(topicId)
+                || (initializing.containsKey(topicId) && !has(initializing, topicId, partition));
+    }
+
     private static boolean has(Map<Uuid, Topic> topics, Uuid id, int partition) {
         Topic topic = topics.get(id);
         return topic != null && topic.partitions().contains(partition);
@@ -107,7 +117,10 @@ record StatePartitions(
         var all = new HashMap<>(deleting);
         all.putAll(names);
         return new StatePartitions(
-                initializing, withoutTopics(initialized, names.keySet()), all, atMs);
+                withoutTopics(initializing, names.keySet()),
+                withoutTopics(initialized, names.keySet()),
+                all,
+                atMs);
     }
 
     /// The share coordinators have deleted it.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.ScenarioShareStates;
+import dev.odradek.groups.consumer.ConsumerGroup;
 import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.consumer.MemberIds;
 import dev.odradek.groups.consumer.MigrationPolicy;
@@ -37,6 +38,8 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers;
 import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
 import org.junit.jupiter.api.Test;
@@ -181,9 +184,10 @@ class ShareGroupsAgreeWithKafkaTest {
         /// The share coordinators answer what both asked.
         private void answer(boolean isRefused) {
             List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
-            assertThat(questions.stream().map(ScenarioShareStates.Question::partitions))
-                    .as(() -> told())
-                    .isEqualTo(asked.stream().map(Run::partitions).toList());
+            assertThat(questions).as(() -> told()).hasSameSizeAs(asked);
+            for (int i = 0; i < asked.size(); i++) {
+                compareOffsets(questions.get(i).partitions(), partitions(asked.get(i)));
+            }
             story.add((isRefused ? "refused " : "initialized ") + questions);
             scenario.shareStates().answerAll(error(isRefused));
             for (InitializeShareGroupStateParameters each : asked) {
@@ -200,6 +204,31 @@ class ShareGroupsAgreeWithKafkaTest {
             }
             asked.clear();
             compareLogs();
+        }
+
+        /// Kafka 4.3 leaves every offset to `share.auto.offset.reset`, except those of a reset.
+        /// [ShareStateInitializationTest] covers the offsets that differ.
+        private void compareOffsets(
+                Map<String, Map<Integer, Long>> actual, Map<String, Map<Integer, Long>> expected) {
+            var comparable = new TreeMap<String, Map<Integer, Long>>();
+            actual.forEach((topic, offsets) -> {
+                Map<Integer, Long> kafkas = expected.getOrDefault(topic, Map.of());
+                var copy = new TreeMap<>(offsets);
+                copy.replaceAll((p, offset) -> kafkas.getOrDefault(p, 0L) == -1 ? -1L : offset);
+                comparable.put(topic, copy);
+            });
+            assertThat(comparable).as(() -> told()).isEqualTo(expected);
+        }
+
+        /// Kafka gives consecutive resets the same state epoch.
+        private void raiseKafkasEpoch() {
+            var epochs =
+                    (ConsumerGroup.Epochs)
+                            Objects.requireNonNull(theirs.state(kafka.log()).get("epochs"));
+            var record =
+                    GroupCoordinatorRecordHelpers.newShareGroupEpochRecord(
+                            "g", epochs.group() + 1, epochs.metadataHash());
+            kafka.ask(() -> new CoordinatorResult<>(List.of(record), true));
         }
 
         private static Map<String, Map<Integer, Long>> partitions(
@@ -495,17 +524,18 @@ class ShareGroupsAgreeWithKafkaTest {
                                                             new AlterShareGroupOffsetsRequestData(
                                                                     r, (short) 0))));
             var reply = scenario.ask(Apis.ALTER_SHARE_GROUP_OFFSETS, 0, request);
-            compareLogs();
             var response = expected.response();
             if (response != null
                     && !response.getValue().groupTopicPartitionData().topicsData().isEmpty()) {
                 assertThat(reply.isGiven()).isFalse();
                 asked.add(response.getValue());
+                raiseKafkasEpoch();
             } else {
                 assertThat(reply.get().errorCode())
                         .as(() -> told())
                         .isEqualTo(expected.error().code());
             }
+            compareLogs();
         }
 
         @Override
