@@ -201,9 +201,7 @@ final class InFlightRecords {
     private void archiveMissing(long fetchOffset, long foundOffset) {
         if (fetchOffset < foundOffset) {
             completed += archive(fetchOffset, foundOffset - 1, RecordState.AVAILABLE);
-            if (unknownFrom >= fetchOffset && unknownFrom < foundOffset) {
-                unknownFrom = foundOffset;
-            }
+            skipUnknown(foundOffset);
         }
     }
 
@@ -484,6 +482,13 @@ final class InFlightRecords {
         return unknownFrom != NONE && unknownTo == endOffset;
     }
 
+    /// Stops looking for records before `offset`, because the log no longer has them.
+    private void skipUnknown(long offset) {
+        if (unknownFrom != NONE) {
+            unknownFrom = Math.max(unknownFrom, offset);
+        }
+    }
+
     private void moveUnknown(long offset) {
         if (unknownFrom != NONE) {
             unknownFrom = hasUnknown() && offset <= unknownTo ? offset : NONE;
@@ -749,6 +754,7 @@ final class InFlightRecords {
         }
         batches.removeIf(batch -> batch.lastOffset() < logStartOffset);
         archive(startOffset, logStartOffset - 1, null);
+        skipUnknown(logStartOffset);
         startOffset = logStartOffset;
         if (batches.isEmpty() || endOffset < startOffset) {
             endOffset = startOffset;

@@ -20,6 +20,7 @@ import dev.odradek.wire.message.ShareFetchRequest;
 import dev.odradek.wire.message.ShareFetchResponse;
 import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class ShareFetchService {
             return;
         }
         List<Shared> named = named(request);
-        List<Shared> read;
+        ShareSessions.Current session;
         if (epoch == ShareSessions.FIRST) {
             if (!open(client.connection(), groupId, memberId, named)) {
                 // Its client would ask again at once.
@@ -115,17 +116,20 @@ public final class ShareFetchService {
                                 () -> answer.accept(failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED)));
                 return;
             }
-            read = named;
+            session = new ShareSessions.Current(named, new HashSet<>(named));
         } else {
             switch (sessions.use(groupId, memberId, epoch, named, forgotten(request))) {
                 case ShareSessions.Refused(ErrorCode error) -> {
                     answer.accept(failed(error));
                     return;
                 }
-                case ShareSessions.Current(List<Shared> now) -> read = now;
+                case ShareSessions.Current current -> session = current;
             }
         }
-        var fetch = new ShareFetchAnswer(client, groupId, memberId, epoch, answer);
+        List<Shared> read = session.partitions();
+        var fetch =
+                new ShareFetchAnswer(
+                        client, groupId, memberId, epoch, session.unreported(), answer);
         Set<Shared> asked = new LinkedHashSet<>(read);
         asked.addAll(acknowledgements.partitions());
         TopicAccess.find(
@@ -182,6 +186,7 @@ public final class ShareFetchService {
         private final String groupId;
         private final String memberId;
         private final int epoch;
+        private final Set<Shared> unreported;
         private final Consumer<ShareFetchResponse> answer;
         private @Nullable List<Result> acknowledged;
         private @Nullable Map<Shared, PartitionData> found;
@@ -192,11 +197,13 @@ public final class ShareFetchService {
                 String groupId,
                 String memberId,
                 int epoch,
+                Set<Shared> unreported,
                 Consumer<ShareFetchResponse> answer) {
             this.client = client;
             this.groupId = groupId;
             this.memberId = memberId;
             this.epoch = epoch;
+            this.unreported = unreported;
             this.answer = answer;
         }
 
@@ -220,7 +227,9 @@ public final class ShareFetchService {
                             Math.min(request.minBytes(), bytesMax),
                             Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()));
             List<SharedRead> reads =
-                    read.stream().map(each -> toRead(groupId, each, access)).toList();
+                    read.stream()
+                            .map(each -> toRead(groupId, each, unreported.contains(each), access))
+                            .toList();
             var fetch =
                     new ShareFetchInProgress(
                             wanted,
@@ -258,11 +267,16 @@ public final class ShareFetchService {
 
         private void onRead(List<SharedRead> reads) {
             var partitions = new LinkedHashMap<Shared, PartitionData>();
+            boolean hasError = false;
             for (SharedRead each : reads) {
-                PartitionData data = each.answer();
+                PartitionData data = each.answer(unreported.contains(each.shared()));
                 if (data != null) {
                     partitions.put(each.shared(), data);
+                    hasError |= each.error() != ErrorCode.NONE;
                 }
+            }
+            if (hasError || !unreported.isEmpty()) {
+                sessions.onReported(groupId, memberId, partitions);
             }
             found = partitions;
             if (giveUp != null) {
@@ -285,7 +299,8 @@ public final class ShareFetchService {
         }
     }
 
-    private SharedRead toRead(String groupId, Shared wanted, TopicAccess access) {
+    /// @param isNew whether the session has not read the partition before
+    private SharedRead toRead(String groupId, Shared wanted, boolean isNew, TopicAccess access) {
         ErrorCode error = access.refusal(wanted);
         SharePartition source = null;
         if (error == ErrorCode.NONE) {
@@ -296,6 +311,9 @@ public final class ShareFetchService {
                 }
                 case PartitionLookup.NotHere(ErrorCode reason) -> error = reason;
             }
+        }
+        if (source != null && isNew) {
+            source.verify();
         }
         return new SharedRead(wanted, source, error);
     }

@@ -2,11 +2,9 @@ package dev.odradek.broker.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.FailureLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.partition.Leadership;
-import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
 import dev.odradek.broker.share.InFlightRecords.Accepted;
@@ -16,6 +14,7 @@ import dev.odradek.log.ReadBound;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
+import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -57,7 +56,9 @@ final class SharePartition implements PartitionListener {
     private @Nullable SharePartitionMeters meters;
 
     private @Nullable InFlightRecords records;
-    private int stateEpoch;
+    private StoredState stored = StoredState.NONE;
+    // No new turn is given while the state is compared with the share coordinator's.
+    private boolean isVerifying;
     // Read without the monitor by those who only want to know whether to go on.
     private volatile ErrorCode ended = ErrorCode.NONE;
 
@@ -179,54 +180,18 @@ final class SharePartition implements PartitionListener {
         // A change before the watch was told to nobody.
         onChange();
         if (ended == ErrorCode.NONE) {
-            context.states()
-                    .read(
-                            StateMessages.read(groupId, partition, leaderEpoch),
-                            answer -> onRead(StateMessages.result(answer, partition)));
+            new StateLoader(this, leaderEpoch, context).load(this::begin);
         }
     }
 
-    private void onRead(ReadShareGroupStateResponse.PartitionResult read) {
-        if (read.errorCode() != 0) {
-            log.info(
-                    "The state of {} for group {} cannot be read: {} {}",
-                    partition.topicPartition(),
-                    groupId,
-                    ErrorCode.of(read.errorCode()),
-                    read.errorMessage());
-            end(StateMessages.forClients(ErrorCode.of(read.errorCode())));
-        } else if (read.startOffset() != StateMessages.NO_OFFSET) {
-            begin(read, read.startOffset());
-        } else {
-            findStart(read);
-        }
-    }
-
-    /// The group has never read the partition: its settings say where it begins.
-    private void findStart(ReadShareGroupStateResponse.PartitionResult read) {
-        try {
-            context.workers()
-                    .execute(() -> {
-                        switch (ShareStart.find(
-                                partition, config().offsetReset(), context.clock().wallMs())) {
-                            case OffsetQuery.Found found -> begin(read, found.offset());
-                            case OffsetQuery.Failed(ErrorCode error) -> end(error);
-                        }
-                    });
-        } catch (QueueClosedException e) {
-            // The node stops.
-            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        }
-    }
-
-    private void begin(ReadShareGroupStateResponse.PartitionResult read, long startOffset) {
+    private void begin(ReadShareGroupStateResponse.PartitionResult read) {
         ShareReader next;
         synchronized (this) {
             if (ended != ErrorCode.NONE) {
                 return;
             }
             try {
-                records = InFlightRecords.load(startOffset, read.stateBatches());
+                records = InFlightRecords.load(read.startOffset(), read.stateBatches());
                 allMeters.loads().recordMicrosSince(madeNanos);
             } catch (IllegalArgumentException e) {
                 String what =
@@ -241,7 +206,7 @@ final class SharePartition implements PartitionListener {
                         e);
                 records = null;
             }
-            stateEpoch = read.stateEpoch();
+            stored = StoredState.of(read);
             next = nextTurn();
         }
         if (records == null) {
@@ -250,13 +215,59 @@ final class SharePartition implements PartitionListener {
         wake(next);
     }
 
+    /// Whether the state is loaded.
+    synchronized boolean isLoaded() {
+        return records != null;
+    }
+
+    /// Ends this share-partition if its state was reset or deleted since it was loaded. Leaders are
+    /// not notified of that, and the session of a member that has left the group can keep the old
+    /// state in memory.
+    void verify() {
+        StoredState expected;
+        synchronized (this) {
+            if (records == null || isVerifying || ended != ErrorCode.NONE) {
+                return;
+            }
+            isVerifying = true;
+            expected = stored;
+        }
+        new StateLoader(this, leaderEpoch, context).read(read -> onVerified(expected, read));
+    }
+
+    private void onVerified(
+            StoredState expected, ReadShareGroupStateResponse.PartitionResult read) {
+        ErrorCode error = ErrorCode.of(read.errorCode());
+        boolean isStale =
+                error == ErrorCode.NONE
+                        ? !expected.isContinuedBy(StoredState.of(read))
+                                || isAhead(read.startOffset())
+                        : StateMessages.isFenced(error);
+        if (isStale) {
+            // The next fetch loads the state again.
+            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            return;
+        }
+        ShareReader next;
+        synchronized (this) {
+            isVerifying = false;
+            next = nextTurn();
+        }
+        wake(next);
+    }
+
+    /// Whether a start offset is one that this leader has not reached.
+    private synchronized boolean isAhead(long startOffset) {
+        return records != null && startOffset > records.startOffset();
+    }
+
     // --- turns
     // -------------------------------------------------------------------------------------
 
     /// Asks for a turn.
     synchronized Admission turn(ShareReader reader) {
         InFlightRecords inFlight = records;
-        if (inFlight == null || (reading != null && !reading.equals(reader))) {
+        if (inFlight == null || (!reader.equals(reading) && (reading != null || isVerifying))) {
             return NoTurn.CLOSED;
         }
         if (!hasMore()) {
@@ -347,7 +358,7 @@ final class SharePartition implements PartitionListener {
     ///
     /// @return who is to be told; null when there is nobody
     private @Nullable ShareReader nextTurn() {
-        if (reading != null || waiting.isEmpty() || !hasMore()) {
+        if (reading != null || isVerifying || waiting.isEmpty() || !hasMore()) {
             isAwaited = !waiting.isEmpty();
             return null;
         }
@@ -466,14 +477,18 @@ final class SharePartition implements PartitionListener {
                         groupId,
                         partition,
                         leaderEpoch,
-                        stateEpoch,
+                        stored.stateEpoch(),
                         inFlight,
                         sent.stream().map(Unwritten::change).toList());
         return () ->
                 context.states()
                         .write(
                                 request,
-                                answer -> onWritten(sent, StateMessages.result(answer, partition)));
+                                answer ->
+                                        onWritten(
+                                                request,
+                                                sent,
+                                                StateMessages.result(answer, partition)));
     }
 
     private static void run(@Nullable Runnable write) {
@@ -483,7 +498,9 @@ final class SharePartition implements PartitionListener {
     }
 
     private void onWritten(
-            List<Unwritten> sent, WriteShareGroupStateResponse.PartitionResult answer) {
+            WriteShareGroupStateRequest request,
+            List<Unwritten> sent,
+            WriteShareGroupStateResponse.PartitionResult answer) {
         ErrorCode error = ErrorCode.of(answer.errorCode());
         ErrorCode told = StateMessages.forClients(error);
         Runnable write;
@@ -491,6 +508,9 @@ final class SharePartition implements PartitionListener {
         boolean ends;
         synchronized (this) {
             isWriting = false;
+            if (error == ErrorCode.NONE) {
+                stored = stored.after(request);
+            }
             if (records != null) {
                 ShareFetchConfig config = config();
                 long nowMs = context.clock().monotonicMs();

@@ -5,6 +5,7 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,7 @@ final class ShareSession {
     private final String memberId;
     private final ConnectionState connection;
     private final Set<Shared> partitions;
+    private final Set<Shared> unreported;
     private int epoch = 1;
 
     /// A partition, as clients name it.
@@ -28,6 +30,7 @@ final class ShareSession {
         this.memberId = memberId;
         this.connection = connection;
         this.partitions = new LinkedHashSet<>(partitions);
+        this.unreported = new HashSet<>(partitions);
     }
 
     String groupId() {
@@ -53,8 +56,27 @@ final class ShareSession {
     }
 
     void update(List<Shared> added, List<Shared> forgotten) {
-        partitions.addAll(added);
+        for (Shared each : added) {
+            if (partitions.add(each)) {
+                unreported.add(each);
+            }
+        }
         forgotten.forEach(partitions::remove);
+        forgotten.forEach(unreported::remove);
+    }
+
+    /// Partitions that no response has included since they were added, or since their last error.
+    Set<Shared> unreported() {
+        return unreported.isEmpty() ? Set.of() : new HashSet<>(unreported);
+    }
+
+    /// Notes that a response includes a partition.
+    void onReported(Shared partition, boolean hasError) {
+        if (!hasError) {
+            unreported.remove(partition);
+        } else if (partitions.contains(partition)) {
+            unreported.add(partition);
+        }
     }
 
     /// How many partitions there would be with these.

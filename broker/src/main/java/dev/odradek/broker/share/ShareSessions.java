@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.share.ShareSession.Shared;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +37,8 @@ final class ShareSessions {
     sealed interface Outcome {}
 
     /// @param partitions what the session reads now, as it is to be read
-    record Current(List<Shared> partitions) implements Outcome {}
+    /// @param unreported see [ShareSession#unreported]
+    record Current(List<Shared> partitions, Set<Shared> unreported) implements Outcome {}
 
     record Refused(ErrorCode error) implements Outcome {}
 
@@ -85,7 +87,7 @@ final class ShareSessions {
             return new Refused(ErrorCode.SHARE_SESSION_NOT_FOUND);
         }
         if (epoch == LAST) {
-            return new Current(List.of());
+            return new Current(List.of(), Set.of());
         }
         if (epoch != session.epoch()) {
             return new Refused(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
@@ -95,7 +97,17 @@ final class ShareSessions {
         }
         session.update(added, forgotten);
         session.nextEpoch();
-        return new Current(session.partitions(epoch));
+        return new Current(session.partitions(epoch), session.unreported());
+    }
+
+    /// Notes the partitions of a fetch response.
+    synchronized void onReported(
+            String groupId, String memberId, Map<Shared, PartitionData> partitions) {
+        ShareSession session = sessions.get(new Key(groupId, memberId));
+        if (session != null) {
+            partitions.forEach((partition, data) ->
+                    session.onReported(partition, data.errorCode() != ErrorCode.NONE.code()));
+        }
     }
 
     /// Ends a session; null when there is none.

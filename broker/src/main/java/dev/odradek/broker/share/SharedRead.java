@@ -55,6 +55,11 @@ final class SharedRead {
         return !isClosed && error == ErrorCode.NONE;
     }
 
+    /// Whether the group's state of the partition is loaded.
+    boolean isReady() {
+        return error == ErrorCode.NONE && source != null && source.isLoaded();
+    }
+
     /// Why nothing can be read; NONE when it can.
     ErrorCode error() {
         return error;
@@ -246,9 +251,12 @@ final class SharedRead {
     }
 
     /// What the member is told; null when there is nothing to tell. The records are the caller's.
-    @Nullable PartitionData answer() {
+    ///
+    /// @param reportsEmpty whether a partition that is ready is included even without records
+    @Nullable PartitionData answer(boolean reportsEmpty) {
         LogSlice found = slice;
-        if (error == ErrorCode.NONE && (acquired.isEmpty() || found == null)) {
+        boolean isEmpty = error == ErrorCode.NONE && (acquired.isEmpty() || found == null);
+        if (isEmpty && !(reportsEmpty && isReady())) {
             return null;
         }
         var data = new PartitionData().partitionIndex(named.partition()).errorCode(error.code());

@@ -29,6 +29,22 @@ final class StateMessages {
         return request;
     }
 
+    /// Stores the start offset of a partition that the group has never read.
+    static WriteShareGroupStateRequest writeStart(
+            String groupId,
+            Partition partition,
+            int leaderEpoch,
+            int stateEpoch,
+            long startOffset) {
+        return write(
+                groupId,
+                partition,
+                leaderEpoch,
+                stateEpoch,
+                new InFlightRecords(startOffset),
+                List.of());
+    }
+
     /// @param changes in the order in which they were made
     static WriteShareGroupStateRequest write(
             String groupId,
@@ -105,12 +121,14 @@ final class StateMessages {
         };
     }
 
-    /// Whether the state of another leader, or of a newer group, has taken this one's place.
+    /// Whether the state was deleted, or replaced by that of another leader or a newer group. Share
+    /// coordinators respond with INVALID_REQUEST for a partition without state.
     static boolean isFenced(ErrorCode error) {
         return switch (error) {
             case FENCED_LEADER_EPOCH,
                     FENCED_STATE_EPOCH,
                     GROUP_ID_NOT_FOUND,
+                    INVALID_REQUEST,
                     UNKNOWN_TOPIC_OR_PARTITION ->
                     true;
             default -> false;

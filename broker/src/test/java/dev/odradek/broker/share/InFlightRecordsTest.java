@@ -10,6 +10,8 @@ import dev.odradek.broker.share.InFlightRecords.Wanted;
 import dev.odradek.wire.message.ReadShareGroupStateResponse.StateBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Where Kafka's share-partition fails, or gets no further.
 class InFlightRecordsTest {
@@ -75,6 +77,41 @@ class InFlightRecordsTest {
         assertThat(records.hasRoom(CONFIG)).isTrue();
         assertThat(records.startOffset()).isEqualTo(200);
         assertThat(acquire(records, fetched(200, 209, false))).containsExactly("200-209");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5, 5", "10, 20", "15, 20", "20, 20", "25, 25", "30, 30", "35, 35", "40, 40", "45, 45"
+    })
+    void continuesAtLogStartWhateverStateItFallsIn(long logStart, long next) {
+        var records =
+                InFlightRecords.load(
+                        0,
+                        List.of(
+                                batch(10, 19, RecordState.ACKNOWLEDGED),
+                                batch(30, 39, RecordState.AVAILABLE)));
+
+        records.onLogStart(logStart);
+
+        assertThat(records.nextFetchOffset()).isEqualTo(next);
+        assertThat(acquire(records, fetched(next / 10 * 10, next / 10 * 10 + 9, false)))
+                .containsExactly(next + "-" + (next / 10 * 10 + 9));
+    }
+
+    @Test
+    void skipsCompactedGapAfterSettledBatch() {
+        var records =
+                InFlightRecords.load(
+                        0,
+                        List.of(
+                                batch(5, 9, RecordState.ACKNOWLEDGED),
+                                batch(20, 29, RecordState.ACKNOWLEDGED)));
+        assertThat(acquire(records, fetched(0, 4, false))).containsExactly("0-4");
+        assertThat(records.nextFetchOffset()).isEqualTo(10);
+
+        assertThat(acquire(records, fetched(20, 29, false))).isEmpty();
+
+        assertThat(records.nextFetchOffset()).isEqualTo(30);
     }
 
     @Test

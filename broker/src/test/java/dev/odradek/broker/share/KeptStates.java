@@ -28,6 +28,7 @@ final class KeptStates implements ShareStates {
     private final Map<Long, Record> records = new TreeMap<>();
     private long startOffset = -1;
     private int leaderEpoch;
+    private int stateEpoch;
 
     private record Record(byte state, short deliveryCount) {}
 
@@ -35,6 +36,13 @@ final class KeptStates implements ShareStates {
     KeptStates(Consumer<Runnable> delay, Supplier<ErrorCode> trouble) {
         this.delay = delay;
         this.trouble = trouble;
+    }
+
+    /// Replaces the state, as a reset or a new group of the same name does.
+    void initialize(int newStateEpoch, long newStartOffset) {
+        stateEpoch = newStateEpoch;
+        startOffset = newStartOffset;
+        records.clear();
     }
 
     /// The writes so far.
@@ -53,6 +61,7 @@ final class KeptStates implements ShareStates {
                     new ReadShareGroupStateResponse.PartitionResult()
                             .partition(asked.partition())
                             .errorCode(error.code())
+                            .stateEpoch(stateEpoch)
                             .startOffset(startOffset);
             if (error == ErrorCode.NONE) {
                 records.forEach((offset, record) ->

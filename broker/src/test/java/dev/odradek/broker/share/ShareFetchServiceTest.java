@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @SuppressWarnings("NullAway.Init") // open() sets them
 class ShareFetchServiceTest {
@@ -277,7 +279,102 @@ class ShareFetchServiceTest {
         tasks.runForMs(1);
 
         assertThat(fetch.response().errorCode()).isZero();
-        assertThat(fetch.response().responses()).isEmpty();
+        assertThat(acquired(fetch.response())).isEmpty();
+    }
+
+    @Test
+    void reportsEmptyPartitionOnceWhenItIsReady() {
+        ShareMember member = member("m1");
+        holdsAnswers = true;
+        assertThat(now(member.fetch(wanting(10, 0))).responses()).as("loading").isEmpty();
+        holdsAnswers = false;
+        held.remove().run();
+        tasks.runDue();
+
+        ShareFetchResponse ready = now(member.fetch(wanting(10, 0)));
+
+        assertThat(ready.responses()).hasSize(1);
+        assertThat(data(ready).errorCode()).isZero();
+        assertThat(data(ready).records().sizeBytes()).isZero();
+        assertThat(now(member.fetch(wanting(10, 0))).responses()).isEmpty();
+        assertThat(now(member("m2").fetch(wanting(10, 0))).responses()).hasSize(1);
+    }
+
+    @Test
+    void reportsEmptyPartitionAgainAfterError() {
+        ShareMember member = member("m1");
+        member.fetch(wanting(10, 500));
+        tasks.runForMs(500);
+        partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
+        assertThat(data(now(member.fetch(wanting(10, 0)))).errorCode()).isNotZero();
+        partition.apply(registration(BROKER, 2, List.of(BROKER), List.of(BROKER)));
+
+        ShareFetchResponse recovered = now(member.fetch(wanting(10, 0)));
+
+        assertThat(recovered.responses()).hasSize(1);
+        assertThat(data(recovered).errorCode()).isZero();
+    }
+
+    @Test
+    void storesStartOffsetBeforeFirstDelivery() {
+        append(batch("old"));
+        config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true);
+        ShareMember member = member("m1");
+        now(member.fetch(wanting(10, 0)));
+        append(batch("new"));
+        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("1-1/1");
+
+        partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
+        partition.apply(registration(BROKER, 2, List.of(BROKER), List.of(BROKER)));
+
+        assertThat(acquired(now(member("m2").fetch(wanting(10, 500))))).containsExactly("1-1/1");
+    }
+
+    @Test
+    void deliversNothingUntilStartOffsetIsStored() {
+        append(batch("a"));
+        holdsAnswers = true;
+        var fetch = member("m1").fetch(wanting(10, 500));
+        tasks.runDue();
+        held.remove().run();
+        tasks.runDue();
+
+        trouble = ErrorCode.NOT_COORDINATOR;
+        held.remove().run();
+        tasks.runForMs(500);
+
+        assertThat(acquired(fetch.response())).isEmpty();
+        assertThat(data(fetch.response()).errorCode())
+                .isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE.code());
+    }
+
+    /// With state epoch 0 the group was deleted and created again.
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0-2/1", "1, 2, 2-2/1", "0, -1, 0-2/1", "0, 0, 0-2/1", "0, 2, 2-2/1"})
+    void newMemberSeesResetDespiteLingeringSession(int stateEpoch, long offset, String expected) {
+        append(batch("a"));
+        ShareMember departed = member("m1");
+        now(departed.fetch(wanting(10, 500)));
+        departed.acknowledge(0, 0, ACCEPT);
+        tasks.runDue();
+        append(batch("b", "c"));
+        states.initialize(stateEpoch, offset);
+
+        ShareMember member = member("m2");
+
+        assertThat(data(now(member.fetch(wanting(10, 500)))).errorCode())
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly(expected);
+    }
+
+    @Test
+    void newMemberGetsRecordsWhenStateCannotBeVerified() {
+        append(batch("a"));
+        append(batch("b"));
+        now(member("m1").fetch(wanting(1, 500)));
+        trouble = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+
+        assertThat(acquired(now(member("m2").fetch(wanting(1, 500))))).containsExactly("1-1/1");
     }
 
     @Test
@@ -306,7 +403,7 @@ class ShareFetchServiceTest {
         tasks.runDue();
 
         assertThat(error(answer.response())).isEqualTo(ErrorCode.NONE);
-        var written = states.written().getFirst();
+        var written = states.written().getLast();
         assertThat(written.startOffset()).isZero();
         assertThat(written.deliveryCompleteCount()).isEqualTo(3);
         assertThat(written.stateBatches()).hasSize(1);
@@ -335,7 +432,8 @@ class ShareFetchServiceTest {
         tasks.runDue();
 
         assertThat(answers).allMatch(each -> error(each.response()) == ErrorCode.NONE);
-        assertThat(states.written()).hasSize(2);
+        // The first write is that of the start offset.
+        assertThat(states.written()).hasSize(3);
     }
 
     @Test

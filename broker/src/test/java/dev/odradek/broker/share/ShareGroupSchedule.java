@@ -29,8 +29,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /// Members of a share group that fetch, acknowledge, are silent and break off, while records are
-/// written, the share coordinator fails now and then, and the partition's leader changes; then all
-/// of them work until nothing is left.
+/// written and deleted, the share coordinator fails now and then, and the partition's leader
+/// changes; then all of them work until nothing is left.
 final class ShareGroupSchedule {
     private static final int MEMBERS = 4;
     private static final int STEPS = 150;
@@ -71,7 +71,11 @@ final class ShareGroupSchedule {
         this.logs = new TestLogs(directory);
         this.partition = logs.led(0);
         TaskQueue coordinator = tasks.queue("coordinator", 10_000);
-        var config = new ShareFetchConfig(LOCK_MS, DELIVERIES, 100, "earliest", false, true);
+        String offsetReset = random.nextBoolean() ? "earliest" : "latest";
+        if (offsetReset.equals("earliest")) {
+            history.begun(0);
+        }
+        var config = new ShareFetchConfig(LOCK_MS, DELIVERIES, 100, offsetReset, false, true);
         this.service =
                 new ShareFetchService(
                         (_, _, _, _) -> new PartitionLookup.Found(partition),
@@ -130,6 +134,7 @@ final class ShareGroupSchedule {
                 players.set(chosen, join());
             }
             case 7 -> changeLeader();
+            case 8 -> deleteRecords();
             default -> work(players.get(chosen));
         }
         tasks.runForMs(random.nextInt(30) == 0 ? LOCK_MS : random.nextInt(60));
@@ -139,6 +144,14 @@ final class ShareGroupSchedule {
         var values = new String[1 + random.nextInt(6)];
         Arrays.fill(values, "v");
         partition.append(TestLogs.batch(values), AppendOrigin.CLIENT, true);
+    }
+
+    /// Moves the log start a little way into the records that the group is working on.
+    private void deleteRecords() {
+        long offset =
+                Math.min(history.firstOpen() + random.nextInt(6), partition.log().highWatermark());
+        history.deletedBefore(offset);
+        partition.deleteRecordsBefore(offset, _ -> {});
     }
 
     /// Another broker leads for a moment. It knows what was written of the group's state.
@@ -188,7 +201,14 @@ final class ShareGroupSchedule {
 
     private void take(Player player, ShareFetchResponse response) {
         history.goesOn(player.member, player.askedMs);
-        for (AcquiredRecords records : ShareMember.data(response).acquiredRecords()) {
+        var data = ShareMember.data(response);
+        if (!response.responses().isEmpty() && data.errorCode() == ErrorCode.NONE.code()) {
+            history.begun(
+                    data.acquiredRecords().isEmpty()
+                            ? partition.log().highWatermark()
+                            : data.acquiredRecords().getFirst().firstOffset());
+        }
+        for (AcquiredRecords records : data.acquiredRecords()) {
             history.handedOut(
                     answered(player),
                     records.firstOffset(),

@@ -22,6 +22,7 @@ public final class ShareHistory {
     private final List<Long> lostAtMs = new ArrayList<>();
     private long firstOpen;
     private long end;
+    private boolean hasBegun;
 
     /// What holds whatever members do.
     public enum Law {
@@ -101,6 +102,20 @@ public final class ShareHistory {
         this.name = name;
         this.lockMs = lockMs;
         this.deliveriesMax = deliveriesMax;
+    }
+
+    /// The group has its start offset, which is at most `startOffsetMax`. Only the first call
+    /// counts: the start offset must not be chosen again.
+    public void begun(long startOffsetMax) {
+        if (!hasBegun) {
+            hasBegun = true;
+            firstOpen = Math.max(firstOpen, startOffsetMax);
+        }
+    }
+
+    /// The records before `offset` may be deleted from the log.
+    public void deletedBefore(long offset) {
+        firstOpen = Math.max(firstOpen, offset);
     }
 
     /// A member has got the records from `first` to `last`.

@@ -1,0 +1,110 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Loads the state of a [SharePartition] from its share coordinator.
+///
+/// If the group has never read the partition, the loader chooses the start offset and stores it
+/// before any record is delivered. Otherwise the next leader would choose a later one, and skip the
+/// records in between.
+///
+/// Threads: any.
+final class StateLoader {
+    private static final Logger log = LoggerFactory.getLogger(StateLoader.class);
+
+    private final SharePartition owner;
+    private final int leaderEpoch;
+    private final ShareContext context;
+
+    StateLoader(SharePartition owner, int leaderEpoch, ShareContext context) {
+        this.owner = owner;
+        this.leaderEpoch = leaderEpoch;
+        this.context = context;
+    }
+
+    /// Reads the state as it is stored.
+    ///
+    /// @param then also gets errors
+    void read(Consumer<PartitionResult> then) {
+        Partition partition = owner.partition();
+        context.states()
+                .read(
+                        StateMessages.read(owner.groupId(), partition, leaderEpoch),
+                        response -> then.accept(StateMessages.result(response, partition)));
+    }
+
+    /// @param onLoaded gets a state with a start offset; on a failure the owner is ended instead
+    void load(Consumer<PartitionResult> onLoaded) {
+        read(state -> {
+            if (state.errorCode() != ErrorCode.NONE.code()) {
+                fail("read", state.errorCode(), state.errorMessage());
+            } else if (state.startOffset() == StateMessages.NO_OFFSET) {
+                chooseStart(state, onLoaded);
+            } else {
+                onLoaded.accept(state);
+            }
+        });
+    }
+
+    private void chooseStart(PartitionResult state, Consumer<PartitionResult> onLoaded) {
+        try {
+            context.workers()
+                    .execute(() -> {
+                        String reset = context.configs().apply(owner.groupId()).offsetReset();
+                        switch (ShareStart.find(
+                                owner.partition(), reset, context.clock().wallMs())) {
+                            case OffsetQuery.Found found ->
+                                    storeStart(state.startOffset(found.offset()), onLoaded);
+                            case OffsetQuery.Failed(ErrorCode error) -> owner.end(error);
+                        }
+                    });
+        } catch (QueueClosedException e) {
+            // The node is stopping.
+            owner.end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    private void storeStart(PartitionResult state, Consumer<PartitionResult> onLoaded) {
+        if (owner.ended() != ErrorCode.NONE) {
+            // A successor may already deliver records from an earlier offset.
+            return;
+        }
+        Partition partition = owner.partition();
+        context.states()
+                .write(
+                        StateMessages.writeStart(
+                                owner.groupId(),
+                                partition,
+                                leaderEpoch,
+                                state.stateEpoch(),
+                                state.startOffset()),
+                        response -> {
+                            var written = StateMessages.result(response, partition);
+                            if (written.errorCode() == ErrorCode.NONE.code()) {
+                                onLoaded.accept(state);
+                            } else {
+                                fail("write", written.errorCode(), written.errorMessage());
+                            }
+                        });
+    }
+
+    private void fail(String operation, short errorCode, @Nullable String message) {
+        ErrorCode error = ErrorCode.of(errorCode);
+        log.info(
+                "Failed to {} the state of {} for share group {}, retrying with the next fetch: {} {}",
+                operation,
+                owner.partition().topicPartition(),
+                owner.groupId(),
+                error,
+                message);
+        owner.end(StateMessages.forClients(error));
+    }
+}
