@@ -17,6 +17,12 @@ public interface Authenticator {
         /// Requests may be as long as on any other connection.
         void open();
 
+        /// Logs and counts the failure ahead of a delayed [#refuse], so that a client cannot avoid
+        /// the log by disconnecting during the delay.
+        ///
+        /// @param detail for the log
+        default void reportFailure(String detail) {}
+
         /// Closes the connection after the answers that are due.
         ///
         /// @param detail for the log

@@ -19,7 +19,7 @@ public enum CloseReason {
     LOST,
     /// A limit on connections.
     CONNECTION_LIMIT,
-    /// The client did not say who it is.
+    /// Authentication failed; [AuthenticationLog] logs every occurrence.
     AUTHENTICATION,
     /// The client's login has run out, and it did not log in again.
     SESSION_OVER,

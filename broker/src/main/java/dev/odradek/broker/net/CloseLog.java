@@ -25,13 +25,15 @@ final class CloseLog {
             case IDLE, LOST, SHUTDOWN -> {
                 // All in a day's work.
             }
+            case AUTHENTICATION -> {
+                // AuthenticationLog has a line for each.
+            }
             case FRAME_SIZE,
                     MALFORMED,
                     UNSUPPORTED_API,
                     TOO_SLOW,
                     MEMORY,
                     CONNECTION_LIMIT,
-                    AUTHENTICATION,
                     SESSION_OVER,
                     HANDLER,
                     STORAGE,

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.dispatch.AuthenticationLog;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
@@ -64,6 +65,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private boolean needsFlush;
     private boolean flushScheduled;
     private boolean closing;
+    private boolean hasFailedAuthentication;
     private @Nullable Authenticator authenticator;
     private @Nullable ScheduledFuture<?> throttled;
     private @Nullable ChannelHandlerContext context;
@@ -122,6 +124,11 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
                             }
 
                             @Override
+                            public void reportFailure(String detail) {
+                                reportFailedAuthentication(detail);
+                            }
+
+                            @Override
                             public void refuse(String detail) {
                                 onBroken(CloseReason.AUTHENTICATION, detail);
                             }
@@ -138,6 +145,21 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
                     TimeUnit.NANOSECONDS.toMillis(nanoTime() - loginNanos));
         }
         loginNanos = 0;
+    }
+
+    /// Logs and counts at most one failure per connection.
+    private void reportFailedAuthentication(String detail) {
+        if (hasFailedAuthentication) {
+            return;
+        }
+        hasFailedAuthentication = true;
+        if (connection.awaitsLogin()) {
+            traffic.add(ConnectionTraffic.FAILED_LOGINS, 1);
+            AuthenticationLog.failed(connection, detail);
+        } else {
+            traffic.add(ConnectionTraffic.FAILED_REPEATED_LOGINS, 1);
+            AuthenticationLog.failedAgain(connection, detail);
+        }
     }
 
     /// Whether requests wait for their answers.
@@ -420,13 +442,10 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             gate.hold(ReadGate.Hold.STOPPED);
             if (reason == CloseReason.SESSION_OVER) {
                 traffic.add(ConnectionTraffic.EXPIRED, 1);
-            } else if (reason == CloseReason.AUTHENTICATION) {
-                boolean isFirst = connection.awaitsLogin();
-                traffic.add(
-                        isFirst
-                                ? ConnectionTraffic.FAILED_LOGINS
-                                : ConnectionTraffic.FAILED_REPEATED_LOGINS,
-                        1);
+            } else if (reason == CloseReason.AUTHENTICATION
+                    // As in Kafka; typically a TLS client on a SASL_PLAINTEXT listener.
+                    || (reason == CloseReason.FRAME_SIZE && connection.awaitsLogin())) {
+                reportFailedAuthentication(detail);
             }
             closeLog.closing(connection.id(), connection.listener(), reason, detail);
         }

@@ -2,6 +2,7 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.measure.Tally;
+import dev.odradek.broker.dispatch.AuthenticationLog;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.security.tls.ClientNames;
@@ -75,6 +76,7 @@ final class TlsClient implements TlsHandshake.Listener {
     public void onFailure(CloseReason reason, String detail) {
         if (reason == CloseReason.AUTHENTICATION) {
             traffic.add(ConnectionTraffic.FAILED_LOGINS, 1);
+            AuthenticationLog.failed(connection, detail);
         }
         closeLog.closing(connection.id(), connection.listener(), reason, detail);
     }

@@ -51,7 +51,7 @@ final class LoginAttempt {
     /// Judges what the client sent. If the client is gone before its turn, nothing is done for it:
     /// others wait.
     ///
-    /// @param onVerdict told on the loop, unless the client is gone by then
+    /// @param onVerdict told on the loop, unless the client has disconnected and was not rejected
     void judge(byte[] token, ResponseSlot slot, Consumer<ServerExchange.Verdict> onVerdict) {
         if (!blocks()) {
             onVerdict.accept(exchange.next(token));
@@ -91,6 +91,11 @@ final class LoginAttempt {
         if (connection.isOpen()) {
             isAtWork = false;
             onVerdict.accept(verdict);
+        } else if (verdict instanceof ServerExchange.Refused) {
+            // The failure is logged even though the client has disconnected.
+            isAtWork = false;
+            onVerdict.accept(verdict);
+            dispose();
         } else {
             gone(slot);
         }

@@ -181,11 +181,6 @@ final class SaslAuthenticator implements Authenticator {
             slot.close(CloseReason.BUG, "a token without a login");
             return;
         }
-        LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request =
-                current.inRequests() ? LoginRequest.read(Apis.SASL_AUTHENTICATE, frame) : null;
-        byte[] token =
-                request == null ? ByteBufUtil.getBytes(frame) : request.message().authBytes();
-        slot.releaseFrame();
         Session known = session;
         if (known != null && !known.mechanism().equals(current.mechanism())) {
             refuse(
@@ -193,12 +188,27 @@ final class SaslAuthenticator implements Authenticator {
                     null,
                     "SASL mechanism '%s' requested by client is not supported for re-authentication of mechanism '%s'"
                             .formatted(current.mechanism(), known.mechanism()));
-        } else {
-            if (current.blocks()) {
-                deadline.pause();
-            }
-            current.judge(token, slot, verdict -> onVerdict(current, request, verdict, slot));
+            return;
         }
+        if (current.inRequests() && LoginRequest.key(frame) != ApiKey.SASL_AUTHENTICATE.id()) {
+            var unexpected = UnexpectedRequest.read(frame);
+            refuse(
+                    slot,
+                    unexpected.response(),
+                    "Unexpected Kafka request of type "
+                            + unexpected.key()
+                            + " during SASL authentication.");
+            return;
+        }
+        LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request =
+                current.inRequests() ? LoginRequest.read(Apis.SASL_AUTHENTICATE, frame) : null;
+        byte[] token =
+                request == null ? ByteBufUtil.getBytes(frame) : request.message().authBytes();
+        slot.releaseFrame();
+        if (current.blocks()) {
+            deadline.pause();
+        }
+        current.judge(token, slot, verdict -> onVerdict(current, request, verdict, slot));
     }
 
     private void onVerdict(
@@ -311,6 +321,7 @@ final class SaslAuthenticator implements Authenticator {
     private void refuse(ResponseSlot slot, @Nullable Answer answer, String reason) {
         slot.releaseFrame();
         deadline.pause();
+        gate.reportFailure(reason);
         connection
                 .loop()
                 .schedule(

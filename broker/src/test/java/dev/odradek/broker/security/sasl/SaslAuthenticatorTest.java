@@ -22,8 +22,12 @@ import dev.odradek.wire.Principal;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.message.ApiVersionsRequest;
+import dev.odradek.wire.message.ApiVersionsResponse;
 import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.HeartbeatRequest;
+import dev.odradek.wire.message.HeartbeatResponse;
 import dev.odradek.wire.message.MetadataRequest;
+import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.RequestHeader;
 import dev.odradek.wire.message.SaslAuthenticateRequest;
 import dev.odradek.wire.message.SaslAuthenticateResponse;
@@ -32,12 +36,14 @@ import dev.odradek.wire.message.SaslHandshakeResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A connection from its first frame on, in virtual time.
@@ -53,6 +59,7 @@ class SaslAuthenticatorTest {
     private final ConnectionState connection =
             new TestConnection(tasks, ListenerRole.BROKER).state();
     private final List<String> events = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final Workers workers = new Workers();
     private int judged;
     private Authenticator authenticator = listener(0);
@@ -142,6 +149,11 @@ class SaslAuthenticatorTest {
                             }
 
                             @Override
+                            public void reportFailure(String detail) {
+                                reported.add(detail);
+                            }
+
+                            @Override
                             public void refuse(String detail) {
                                 events.add("refused: " + detail);
                             }
@@ -186,6 +198,10 @@ class SaslAuthenticatorTest {
     }
 
     private Slot send(Api<?, ?> api, int version, Message request) {
+        return send(frame(api, version, request));
+    }
+
+    private static ByteBuf frame(Api<?, ?> api, int version, Message request) {
         ByteBuf frame = Unpooled.buffer();
         var writer = new MessageWriter(frame);
         new RequestHeader()
@@ -194,7 +210,7 @@ class SaslAuthenticatorTest {
                 .clientId("client")
                 .write(writer, api.requestHeaderVersion(version));
         request.write(writer, (short) version);
-        return send(frame);
+        return frame;
     }
 
     private Slot handshake(int version, String mechanism) {
@@ -299,17 +315,89 @@ class SaslAuthenticatorTest {
                 .isEqualTo(CloseReason.AUTHENTICATION);
     }
 
-    @Test
-    void nothingButATokenFollowsTheHandshake() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void respondsWithIllegalSaslStateAfterTheHandshake(boolean isReauthentication) {
+        authenticator = listener(SESSION_MS);
+        if (isReauthentication) {
+            handshake(1, "PLAIN");
+            authenticate(ALICE);
+            events.clear();
+        }
         handshake(1, "PLAIN");
 
-        assertThat(ordinary().closed).isEqualTo(CloseReason.MALFORMED);
+        Slot slot = send(Apis.HEARTBEAT, 0, new HeartbeatRequest().groupId("g"));
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(slot.isTaken).isTrue();
+        assertThat(slot.body(HeartbeatResponse.class).errorCode()).isEqualTo((short) 34);
+        assertThat(events)
+                .containsExactly(
+                        "refused: Unexpected Kafka request of type HEARTBEAT during SASL"
+                                + " authentication.");
+    }
+
+    @Test
+    void rejectsASecondHandshake() {
+        handshake(1, "PLAIN");
+
+        Slot slot = handshake(1, "PLAIN");
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(slot.body(SaslHandshakeResponse.class).errorCode()).isEqualTo((short) 34);
+        assertThat(events).singleElement().asString().startsWith("refused");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "3, 3", "99, 0"})
+    void rejectsApiVersionsAfterTheHandshake(short version, short responseVersion) {
+        handshake(1, "PLAIN");
+        ByteBuf frame = frame(Apis.API_VERSIONS, Math.min(version, 3), new ApiVersionsRequest());
+
+        Slot slot = send(frame.setShort(Short.BYTES, version));
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(slot.body(ApiVersionsResponse.class).errorCode()).isEqualTo((short) 34);
+        assertThat(requireNonNull(slot.answer).bodyVersion()).isEqualTo(responseVersion);
+    }
+
+    @Test
+    void sendsNoResponseToAProduceWithoutAcks() {
+        handshake(1, "PLAIN");
+
+        Slot slot = send(Apis.PRODUCE, 9, new ProduceRequest().acks((short) 0));
+        tasks.runForMs(DELAY_MS);
+
+        assertThat(slot.hasNoAnswer).isTrue();
+        assertThat(events).singleElement().asString().startsWith("refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "7fff000000000001ffff", "000c7fff00000001ffff", "000c0000"})
+    void closesOnAMalformedRequestAfterTheHandshake(String hex) {
+        handshake(1, "PLAIN");
+
+        Slot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
+
+        assertThat(slot.closed).isEqualTo(CloseReason.MALFORMED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAIN", "SLOW"})
+    void reportsAFailureBeforeTheDelay(String mechanism) {
+        handshake(1, mechanism);
+
+        authenticate("\0alice\0wrong");
+
+        assertThat(reported)
+                .containsExactly(mechanism + " login failed: wrong password for user \"alice\"");
+        assertThat(events).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "11", "001100", "00110001", "0011000900000001FFFF0000"})
     void whatIsNoLoginClosesTheConnection(String hex) {
-        Slot slot = send(Unpooled.wrappedBuffer(java.util.HexFormat.of().parseHex(hex)));
+        Slot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
 
         assertThat(slot.isTaken).isTrue();
         assertThat(slot.closed).isNotNull();

@@ -1,0 +1,47 @@
+package dev.odradek.broker.dispatch;
+
+import java.net.InetAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs every failed authentication, on any port. The logger, the level and the beginning of the
+/// line are Kafka's, so that logging configurations and tools that block addresses keep working.
+///
+/// Threads: any.
+public final class AuthenticationLog {
+    public static final String LOGGER = "org.apache.kafka.common.network.Selector";
+
+    private static final Logger log = LoggerFactory.getLogger(LOGGER);
+
+    private AuthenticationLog() {}
+
+    /// Logs that the first authentication of a connection failed.
+    ///
+    /// @param reason may contain text from the client
+    public static void failed(ConnectionState connection, String reason) {
+        write("authentication", connection, reason);
+    }
+
+    /// Logs that a re-authentication failed.
+    ///
+    /// @param reason may contain text from the client
+    public static void failedAgain(ConnectionState connection, String reason) {
+        write("re-authentication", connection, reason);
+    }
+
+    private static void write(String kind, ConnectionState connection, String reason) {
+        InetAddress client = connection.clientAddress();
+        log.info(
+                "Failed {} with /{} (channelId={}) on listener {} ({})",
+                kind,
+                client.getHostAddress(),
+                connection.id(),
+                connection.listener(),
+                defused(LogText.line(reason)));
+    }
+
+    /// A user name must not look like a second entry, which would get another address blocked.
+    private static String defused(String reason) {
+        return reason.replaceAll("(?i)(authentication) +(with)", "$1_$2");
+    }
+}

@@ -1,0 +1,57 @@
+package dev.odradek.broker.security.sasl;
+
+import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.MalformedMessageException;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.message.ApiVersionsResponse;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.RequestHeader;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/// A request that arrived where SaslAuthenticate was expected. It is never dispatched. Source:
+/// Kafka 4.3.1 SaslServerAuthenticator.
+///
+/// @param response with ILLEGAL_SASL_STATE; null for a request that expects none
+record UnexpectedRequest(ApiKey key, @Nullable Answer response) {
+    private static final ErrorCode ERROR = ErrorCode.ILLEGAL_SASL_STATE;
+
+    /// @throws MalformedMessageException if the frame is not a request of a known API and version
+    static UnexpectedRequest read(ByteBuf frame) {
+        ApiKey key = ApiKey.of(LoginRequest.key(frame));
+        if (key == null) {
+            throw new MalformedMessageException(0, "unknown API key " + LoginRequest.key(frame));
+        }
+        boolean isUnknownApiVersions =
+                key == ApiKey.API_VERSIONS
+                        && !Apis.API_VERSIONS.supports(LoginRequest.version(frame));
+        return new UnexpectedRequest(
+                key, isUnknownApiVersions ? inVersionZero(frame) : response(Apis.of(key), frame));
+    }
+
+    private static <Q extends Message, R extends Message> @Nullable Answer response(
+            Api<Q, R> api, ByteBuf frame) {
+        LoginRequest<Q, R> request = LoginRequest.read(api, frame);
+        if ((Message) request.message() instanceof ProduceRequest produce && produce.acks() == 0) {
+            return null;
+        }
+        return request.answer(api.errorReply(request.message(), request.version(), ERROR));
+    }
+
+    /// Every client can read version 0 of the ApiVersions response. Source: KIP-511.
+    private static Answer inVersionZero(ByteBuf frame) {
+        var api = Apis.API_VERSIONS;
+        short headerVersion = api.requestHeaderVersion(LoginRequest.version(frame));
+        var header = RequestHeader.read(new MessageReader(frame), headerVersion);
+        return new Answer(
+                header.correlationId(),
+                api.responseHeaderVersion(0),
+                (short) 0,
+                new ApiVersionsResponse().errorCode(ERROR.code()));
+    }
+}
