@@ -5,6 +5,7 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.OwnSettings;
 import dev.odradek.broker.net.BindFailedException;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.partition.Partition;
@@ -56,7 +57,11 @@ public final class EmbeddedNode {
                         random,
                         new Plugins());
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
-        return new EmbeddedNode(new Server(config, environment, directories, onStorageLost));
+        var server = new Server(config, environment, directories, onStorageLost);
+        if (config.get(OwnSettings.HTTP_PORT) >= 0) {
+            var _ = server.metrics(); // for /metrics
+        }
+        return new EmbeddedNode(server);
     }
 
     /// As [Server] has it.

@@ -1,29 +1,27 @@
 package dev.odradek.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NetworkSettings;
 import dev.odradek.broker.config.OwnSettings;
-import dev.odradek.broker.config.SecurityProtocol;
-import dev.odradek.broker.config.SslSettings;
 import dev.odradek.broker.console.Access;
 import dev.odradek.broker.console.Console;
 import dev.odradek.broker.console.ConsoleNode;
 import dev.odradek.broker.console.ConsoleOperations;
 import dev.odradek.broker.console.ConsolePages;
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.broker.metrics.NetworkGauges;
 import dev.odradek.broker.metrics.text.MetricsText;
-import dev.odradek.broker.net.ListenerBinding;
-import dev.odradek.broker.security.sasl.PasswordLogin;
+import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.metadata.BrokerRegistration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -45,6 +43,12 @@ final class NodeConsole implements AutoCloseable {
 
     private final SharedParts shared;
     private final NodeLogins logins;
+    private final NodePrincipals principals;
+    private final NodeTls tls;
+
+    /// Null without an HTTP port.
+    private final @Nullable HttpMeters meters;
+
     private final BooleanSupplier serves;
     private final int port;
     private final AtomicBoolean isOpening = new AtomicBoolean();
@@ -64,13 +68,28 @@ final class NodeConsole implements AutoCloseable {
     private volatile boolean wasStarted;
 
     /// @param serves whether clients are served, once the node has started
-    NodeConsole(SharedParts shared, NodeLogins logins, BooleanSupplier serves) {
+    NodeConsole(
+            SharedParts shared,
+            NodeLogins logins,
+            NodePrincipals principals,
+            NodeTls tls,
+            BooleanSupplier serves) {
         this.shared = shared;
         this.logins = logins;
+        this.principals = principals;
+        this.tls = tls;
         this.serves = serves;
         this.port = shared.config().get(OwnSettings.HTTP_PORT);
+        this.meters = port < 0 ? null : new HttpMeters(shared.environment().clock());
         if (port >= 0) {
             shared.lifecycleQueue().schedule(START_MS, this::open);
+        }
+    }
+
+    /// Adds the metrics of the port, if there is one.
+    void addTo(Metrics registry) {
+        if (meters != null) {
+            NetworkGauges.addHttp(registry, shared.network(), meters);
         }
     }
 
@@ -128,7 +147,9 @@ final class NodeConsole implements AutoCloseable {
                     host.isEmpty()
                             ? new InetSocketAddress(port)
                             : new InetSocketAddress(InetAddress.getByName(host), port);
-            int bound = shared.network().serveHttp(address, console(pool));
+            HttpMeters counted = requireNonNull(meters);
+            int bound = shared.network().serveHttp(address, tls.http(), console(pool, counted));
+            shared.network().everySecond(counted::tick);
             String url = url(shared.config(), bound);
             log.info(
                     "Metrics and health: {}/metrics{}",
@@ -154,15 +175,15 @@ final class NodeConsole implements AutoCloseable {
     /// Where a browser on this machine finds the port, without a path.
     static String url(BrokerConfig config, int port) {
         String host = config.get(OwnSettings.HTTP_HOST);
-        return "http://"
+        return (NodeTls.httpListener(config) == null ? "http://" : "https://")
                 + (host.isEmpty() ? "localhost" : host.contains(":") ? "[" + host + "]" : host)
                 + ":"
                 + port;
     }
 
-    private Console console(WorkerPool pool) {
+    private Console console(WorkerPool pool, HttpMeters counted) {
         BrokerConfig config = shared.config();
-        Access access = access(config);
+        Access access = new HttpAccessSetup(shared, logins, principals).access(counted);
         return new Console(
                 access,
                 () -> isStarted && serves.getAsBoolean(),
@@ -210,39 +231,11 @@ final class NodeConsole implements AutoCloseable {
         BrokerRegistration own =
                 shared.metadata().cluster().image().broker(shared.config().nodeId());
         return host.equalsIgnoreCase(shared.config().get(OwnSettings.HTTP_HOST))
+                || shared.config().get(OwnSettings.HTTP_ALLOWED_HOSTS).stream()
+                        .anyMatch(host::equalsIgnoreCase)
                 || (own != null
                         && own.endpoints().values().stream()
                                 .anyMatch(each -> host.equalsIgnoreCase(each.host())));
-    }
-
-    private Access access(BrokerConfig config) {
-        ListenerRole role = config.isBroker() ? ListenerRole.BROKER : ListenerRole.CONTROLLER;
-        List<String> listeners =
-                NodeListeners.bindings(config).stream()
-                        .filter(each -> each.role() == role)
-                        .map(ListenerBinding::name)
-                        .toList();
-        return new Access(
-                listeners.getFirst(),
-                role,
-                listeners.stream().anyMatch(each -> takesAnybody(config, each)),
-                shared.authorizer().authorization(),
-                new PasswordLogin(
-                        logins.clients().entrySet().stream()
-                                .filter(each -> listeners.contains(each.getKey()))
-                                .map(Map.Entry::getValue)
-                                .toList(),
-                        shared.environment().random()),
-                shared.lifecycleQueue());
-    }
-
-    /// Whether clients come in there without saying who they are.
-    private static boolean takesAnybody(BrokerConfig config, String listener) {
-        SecurityProtocol protocol = config.listeners().protocol(listener);
-        return protocol == SecurityProtocol.PLAINTEXT
-                || (protocol == SecurityProtocol.SSL
-                        && !config.getForListener(listener, SslSettings.SSL_CLIENT_AUTH)
-                                .equals("required"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ListenerPlan;
+import dev.odradek.broker.config.OwnSettings;
 import dev.odradek.broker.net.ListenerBinding;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.TlsEngines;
@@ -32,6 +33,7 @@ final class NodeTls implements AutoCloseable {
     private final List<PluggedEngines> plugged = new ArrayList<>();
     private final List<WorkerPool> handshakes = new ArrayList<>();
     private final @Nullable TaskQueue certificates;
+    private final @Nullable String httpListener;
 
     /// @throws dev.odradek.broker.config.InvalidSettingException when nobody could connect to one
     ///   of the listeners, with one line that says what to do
@@ -39,8 +41,12 @@ final class NodeTls implements AutoCloseable {
         ListenerPlan plan = config.listeners();
         String brokers = plan.interBroker();
         String controllers = plan.controllerNames().getFirst();
-        List<String> served =
-                NodeListeners.bindings(config).stream().map(ListenerBinding::name).toList();
+        var served = new ArrayList<String>();
+        NodeListeners.bindings(config).forEach(binding -> served.add(binding.name()));
+        httpListener = httpListener(config);
+        if (httpListener != null) {
+            served.add(httpListener);
+        }
         var names = new TreeSet<>(served);
         names.add(controllers);
         if (config.isBroker()) {
@@ -95,6 +101,19 @@ final class NodeTls implements AutoCloseable {
     /// The same listeners, those that speak TLS with their engines.
     List<ListenerBinding> by(List<ListenerBinding> bindings) {
         return bindings.stream().map(each -> each.by(engines.get(each.name()))).toList();
+    }
+
+    /// Name of the listener whose TLS settings the HTTP port uses; null without HTTPS.
+    static @Nullable String httpListener(BrokerConfig config) {
+        String name = config.get(OwnSettings.HTTP_TLS_LISTENER);
+        return name == null || config.get(OwnSettings.HTTP_PORT) < 0
+                ? null
+                : name.toUpperCase(Locale.ROOT);
+    }
+
+    /// The engines of the HTTP port; null without HTTPS.
+    @Nullable TlsEngines http() {
+        return httpListener == null ? null : engines.get(httpListener);
     }
 
     /// The way to the listeners of this name on other nodes.

@@ -189,7 +189,7 @@ final class Server {
                         new NodeRegistrations(
                                 config, network, features, clusterId, environment.randomId()));
         followSettings();
-        this.console = new NodeConsole(shared, logins, this::isServing);
+        this.console = new NodeConsole(shared, logins, principals, tls, this::isServing);
         this.quotas =
                 new ClientQuotas(
                         environment.clock(),
@@ -380,6 +380,7 @@ final class Server {
             controller.addTo(metrics);
         }
         NetworkGauges.add(metrics, shared.network(), shared.config());
+        console.addTo(metrics);
         QuotaGauges.add(metrics, quotas, clock);
         PeerGauges.add(metrics, config, controllers, shared.peers());
         LogGauges.addMetadata(metrics, metadata.log(), shared.environment().flushes());

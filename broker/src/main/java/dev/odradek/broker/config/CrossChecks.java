@@ -3,6 +3,7 @@ package dev.odradek.broker.config;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,6 +34,7 @@ final class CrossChecks {
         checks.quorum();
         checks.listeners();
         checks.connections();
+        checks.http();
     }
 
     /// Reads `host:limit` pairs.
@@ -65,6 +67,29 @@ final class CrossChecks {
                 NodeSettings.BROKER_ID,
                 brokerId,
                 "must be equal to node.id=" + nodeId + ", or absent");
+    }
+
+    private void http() {
+        String listener = config.get(OwnSettings.HTTP_TLS_LISTENER);
+        if (listener != null) {
+            SecurityProtocol protocol = plan.protocols().get(listener.toUpperCase(Locale.ROOT));
+            require(
+                    protocol != null && protocol.isTls(),
+                    OwnSettings.HTTP_TLS_LISTENER,
+                    listener,
+                    "must be mapped to SSL or SASL_SSL in listener.security.protocol.map");
+        }
+        for (String proxy : config.get(OwnSettings.HTTP_TRUSTED_PROXIES)) {
+            try {
+                var _ = Subnet.parse(proxy);
+            } catch (IllegalArgumentException _) {
+                require(
+                        false,
+                        OwnSettings.HTTP_TRUSTED_PROXIES,
+                        proxy,
+                        "must be IP addresses or CIDR blocks such as 10.0.0.0/8");
+            }
+        }
     }
 
     private void logs() {

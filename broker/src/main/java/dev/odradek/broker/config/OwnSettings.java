@@ -1,5 +1,8 @@
 package dev.odradek.broker.config;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// Settings that Apache Kafka does not have, all under `odradek.`. Tools are not shown them.
 public final class OwnSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
@@ -65,6 +68,35 @@ public final class OwnSettings {
             TABLE.stringOf("odradek.http.host", "127.0.0.1")
                     .internal()
                     .doc("Address of that port; empty for every interface.");
+
+    public static final Setting<@Nullable String> HTTP_TLS_LISTENER =
+            TABLE.stringOrNull("odradek.http.tls.listener")
+                    .internal()
+                    .doc(
+                            "Listener name whose ssl.* settings the HTTP port uses for HTTPS. It"
+                                    + " must map to SSL or SASL_SSL, and need not be in listeners.");
+
+    public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
+            TABLE.listOf("odradek.http.allowed.hosts")
+                    .internal()
+                    .doc("Additional host names under which the console may be opened.");
+
+    public static final Setting<List<String>> HTTP_TRUSTED_PROXIES =
+            TABLE.listOf("odradek.http.trusted.proxies")
+                    .internal()
+                    .doc(
+                            "Addresses or CIDR blocks of proxies whose X-Forwarded-For and"
+                                    + " X-Forwarded-Proto headers are trusted.");
+
+    public static final Setting<String> HTTP_CONSOLE_ANONYMOUS =
+            TABLE.stringOf("odradek.http.console.anonymous", "auto")
+                    .oneOf("auto", "true", "false")
+                    .internal()
+                    .doc(
+                            "Whether a browser on this machine may use the console without a login"
+                                    + " if there is no authorizer: auto if no listener authenticates"
+                                    + " clients and no proxy is configured, true if one listener"
+                                    + " does not authenticate them.");
 
     private OwnSettings() {}
 }

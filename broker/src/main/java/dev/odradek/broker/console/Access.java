@@ -2,101 +2,111 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.net.HttpPages.Request;
 import dev.odradek.broker.security.acl.Authorization;
-import dev.odradek.broker.security.sasl.PasswordLogin;
-import dev.odradek.wire.Principal;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Lets those see the node's metrics who may describe the cluster by Kafka's protocol, with the
-/// same name and password.
+/// The access rules of the HTTP port. Metrics are for clients that may describe the cluster through
+/// the Kafka protocol, with the same credentials.
 ///
-/// @param listener at whose clients those are taken for that come here
-/// @param takesAnybody whether clients of that role need no login somewhere
-/// @param authorization null where everybody may do everything
-/// @param loop owner of the connections that are made up for handlers and users' classes
+/// @param authorization null without an authorizer
+/// @param requiresTls whether HTTPS is configured, so that plain HTTP serves health checks only
+/// @param hasAnonymousConsole whether a browser on this machine needs no login
 public record Access(
-        String listener,
-        ListenerRole role,
-        boolean takesAnybody,
+        HttpAuthenticator authenticator,
         @Nullable Authorization authorization,
-        PasswordLogin logins,
-        TaskQueue loop) {
+        boolean requiresTls,
+        boolean hasAnonymousConsole) {
     private static final String BASIC = "basic ";
 
-    /// What becomes of a request.
+    /// Outcome of a request for metrics.
     enum Verdict {
         ALLOWED,
-        /// Nobody has said who asks.
+        /// The request needs credentials and has none.
         NAMELESS,
-        /// There is no such user with such a password.
+        /// The credentials were rejected.
         UNKNOWN,
-        /// The user may not.
+        /// The user lacks the permission.
         FORBIDDEN
     }
 
-    /// Whether nobody is asked who he is.
-    boolean isOpen() {
-        return takesAnybody && authorization == null;
-    }
-
-    /// The same, where another queue owns the connections.
+    /// The same rules, with another queue as the owner of the connections.
     public Access on(TaskQueue owner) {
-        return new Access(listener, role, takesAnybody, authorization, logins, owner);
+        return new Access(authenticator.on(owner), authorization, requiresTls, hasAnonymousConsole);
     }
 
-    /// Stands for the connection of somebody who comes by HTTP.
-    ConnectionState connection(InetAddress client) {
-        return new ConnectionState("http", listener, role, client, loop);
+    /// Whether the request may use the console without a login: it must come straight from this
+    /// machine. Through a local proxy every client would appear to.
+    boolean allowsAnonymousConsole(Request request) {
+        String host = request.header("host");
+        return hasAnonymousConsole
+                && request.peer().isLoopbackAddress()
+                && !authenticator.proxies().isForwarded(request)
+                && host != null
+                && Hosts.isLoopback(host)
+                && isAbsentOrLocal(request.header("origin"))
+                && isAbsentOrLocal(request.header("referer"));
     }
 
-    /// Takes milliseconds, and longer where the authorizer is a class of the user's.
+    private static boolean isAbsentOrLocal(@Nullable String url) {
+        return url == null || Hosts.isLoopback(Hosts.authority(url));
+    }
+
+    /// Decides on a request for metrics. Takes milliseconds, or as long as a plug-in does.
     ///
-    /// @param header `Authorization`
-    /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException when nobody can tell
-    Verdict check(@Nullable String header, InetAddress client) {
-        if (isOpen()) {
+    /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException if the authorizer fails
+    Verdict check(Request request) {
+        if (authorization == null && authenticator.anonymous(request) != null) {
             return Verdict.ALLOWED;
         }
-        ConnectionState connection = connection(client);
+        String header = request.header("authorization");
+        ConnectionState client =
+                header == null ? authenticator.byCertificate(request) : byBasic(request, header);
+        if (client != null) {
+            return mayDescribeCluster(client) ? Verdict.ALLOWED : Verdict.FORBIDDEN;
+        }
         if (header != null) {
-            Principal user = user(header, connection);
-            if (user == null) {
-                return Verdict.UNKNOWN;
-            }
-            connection.loggedIn(user);
-        } else if (!takesAnybody) {
-            return Verdict.NAMELESS;
+            return Verdict.UNKNOWN;
         }
-        if (authorization == null
-                || authorization.letsDescribeCluster(
-                        new RequestContext((short) 0, 0, "", 0, connection))) {
-            return Verdict.ALLOWED;
-        }
-        return header == null ? Verdict.NAMELESS : Verdict.FORBIDDEN;
+        ConnectionState anonymous = authorization == null ? null : authenticator.anonymous(request);
+        return anonymous != null && mayDescribeCluster(anonymous)
+                ? Verdict.ALLOWED
+                : Verdict.NAMELESS;
     }
 
-    private @Nullable Principal user(String header, ConnectionState connection) {
+    private boolean mayDescribeCluster(ConnectionState client) {
+        return authorization == null
+                || authorization.letsDescribeCluster(
+                        new RequestContext((short) 0, 0, "", 0, client));
+    }
+
+    private @Nullable ConnectionState byBasic(Request request, String header) {
+        String credentials = decodeBasic(header);
+        int colon = credentials.indexOf(':');
+        if (colon <= 0) {
+            authenticator.failed(request, "the Authorization header is not valid HTTP Basic");
+            return null;
+        }
+        Identity identity =
+                authenticator.byPassword(
+                        request, credentials.substring(0, colon), credentials.substring(colon + 1));
+        return identity == null ? null : identity.connection();
+    }
+
+    /// Returns `user:password`; empty if the header is malformed or has another scheme.
+    private static String decodeBasic(String header) {
         if (!header.toLowerCase(Locale.ROOT).startsWith(BASIC)) {
-            return null;
+            return "";
         }
-        String both;
         try {
-            both =
-                    new String(
-                            Base64.getDecoder().decode(header.substring(BASIC.length()).strip()),
-                            StandardCharsets.UTF_8);
+            byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
+            return new String(decoded, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            return null;
+            return "";
         }
-        int colon = both.indexOf(':');
-        return colon <= 0
-                ? null
-                : logins.user(connection, both.substring(0, colon), both.substring(colon + 1));
     }
 }

@@ -8,11 +8,13 @@ import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
 import dev.odradek.broker.net.HttpPages;
 import dev.odradek.broker.security.acl.Authorizer;
+import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,10 @@ public final class Console implements HttpPages {
     private static final Set<Part> USUAL =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
+    /// Scrapes that wait or run. A scrape outlives its connection if that is closed to make room.
+    static final int SCRAPES_MAX = 256;
+
+    private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
     private final Access access;
     private final BooleanSupplier isReady;
     private final Supplier<@Nullable MetricsText> metrics;
@@ -69,14 +75,51 @@ public final class Console implements HttpPages {
                 boolean ready = isReady.getAsBoolean();
                 reply.text(ready ? 200 : 503, ready ? "ready" : "not ready");
             }
-            case "/metrics" -> {
-                try {
-                    workers.execute(() -> metrics(request, reply));
-                } catch (QueueClosedException _) {
-                    reply.text(503, "The node stops");
+            default -> {
+                if (lacksTls(request)) {
+                    rejectPlainHttp(request, reply);
+                } else if (request.path().equals("/metrics")) {
+                    scrape(request, reply);
+                } else {
+                    others(request, reply);
                 }
             }
-            default -> others(request, reply);
+        }
+    }
+
+    @Override
+    public void handshakeFailed(InetSocketAddress peer, String reason) {
+        access.authenticator().handshakeFailed(peer, reason);
+    }
+
+    private boolean lacksTls(Request request) {
+        return access.requiresTls() && request.transport().tls() == null;
+    }
+
+    private void rejectPlainHttp(Request request, Reply reply) {
+        if (request.header("authorization") != null
+                || request.path().equals(ConsolePages.API + "login")) {
+            access.authenticator().failed(request, "credentials were sent without HTTPS");
+        }
+        reply.text(403, "Use https:// on this port; plain HTTP serves only health checks");
+    }
+
+    private void scrape(Request request, Reply reply) {
+        if (!scrapes.tryAcquire()) {
+            reply.text(503, "Too many scrapes are in progress; try again");
+            return;
+        }
+        try {
+            workers.execute(() -> {
+                try {
+                    metrics(request, reply);
+                } finally {
+                    scrapes.release();
+                }
+            });
+        } catch (QueueClosedException _) {
+            scrapes.release();
+            reply.text(503, "The node stops");
         }
     }
 
@@ -112,12 +155,15 @@ public final class Console implements HttpPages {
             return;
         }
         try {
-            switch (access.check(request.header("authorization"), request.client())) {
+            switch (access.check(request)) {
                 case ALLOWED -> write(text, request, reply);
-                case NAMELESS -> refuseNameless(reply);
+                case NAMELESS ->
+                        challenge(
+                                request,
+                                reply,
+                                "Metrics are for users of this cluster: send a name and a password");
                 case UNKNOWN ->
-                        timer.schedule(
-                                failureDelayMs, () -> reply.askLogin("Wrong user or password"));
+                        timer.schedule(failureDelayMs, () -> rejectCredentials(request, reply));
                 case FORBIDDEN ->
                         reply.text(
                                 403,
@@ -132,15 +178,21 @@ public final class Console implements HttpPages {
         }
     }
 
-    private void refuseNameless(Reply reply) {
-        if (access.logins().hasUsers()) {
-            reply.askLogin("Metrics are for users of this cluster: send a name and a password");
+    /// A password is requested only if it could be accepted: a browser would send it unprotected.
+    private void challenge(Request request, Reply reply, String message) {
+        String obstacle = access.authenticator().passwordObstacle(request);
+        if (obstacle == null) {
+            reply.askLogin(message);
         } else {
-            reply.text(
-                    403,
-                    "Metrics are for users of this cluster, and none has a password: that takes a"
-                            + " listener with SASL/PLAIN or SCRAM, or the operation Describe on the"
-                            + " cluster for User:ANONYMOUS");
+            reply.text(403, "Metrics are for users of this cluster. " + obstacle);
+        }
+    }
+
+    private void rejectCredentials(Request request, Reply reply) {
+        if (access.authenticator().hasPasswords()) {
+            challenge(request, reply, "Wrong user or password");
+        } else {
+            reply.askLogin("Wrong user or password");
         }
     }
 

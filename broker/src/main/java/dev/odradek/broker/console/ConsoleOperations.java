@@ -38,7 +38,7 @@ public final class ConsoleOperations {
         return new ConsolePages(
                 all(node, access, means),
                 new Visitors(access, node.nodeId(), node.clock(), means.random()),
-                new SameSite(means.isOwnHost()),
+                new SameSite(means.isOwnHost(), access.authenticator().proxies()),
                 means.workers(),
                 means.timer(),
                 failureDelayMs);

@@ -71,7 +71,7 @@ public final class ConsolePages {
         if (!head.path().startsWith(API)) {
             return HttpPages.NO_POST;
         }
-        return visitors.find(head) == null ? LOGIN_BYTES_MAX : BODY_BYTES_MAX;
+        return visitors.looksKnown(head) ? BODY_BYTES_MAX : LOGIN_BYTES_MAX;
     }
 
     /// As [HttpPages#answer], for paths below [#FILES].
@@ -136,7 +136,7 @@ public final class ConsolePages {
     private CompletableFuture<HttpAnswer> operate(String path, HttpPages.Request request) {
         Visitor visitor = visitors.find(request);
         if (visitor == null) {
-            return CompletableFuture.completedFuture(askLogin(path));
+            return CompletableFuture.completedFuture(askLogin(path, request));
         }
         Operation operation = operations.get(path);
         if (operation == null || operation.isPost() != request.isPost()) {
@@ -145,7 +145,15 @@ public final class ConsolePages {
                     "There is no " + (request.isPost() ? "POST " : "GET ") + request.path());
         }
         Input input = request.isPost() ? Input.of(text(request.body())) : Input.of(request.query());
-        return operation.action().answer(visitor, input).thenApply(HttpAnswer::of);
+        return operation
+                .action()
+                .answer(visitor, input)
+                // A GET may wait for news longer than its session lasts. A POST reports its result
+                // even if it has ended the session, as a change of one's own password does.
+                .thenApply(json ->
+                        !request.isPost() && visitor.isLoggedOut()
+                                ? askLogin(path, request)
+                                : HttpAnswer.of(json));
     }
 
     private static String text(byte[] body) {
@@ -175,7 +183,7 @@ public final class ConsolePages {
     // Logins.
 
     /// Nothing is told of the node to those who have not logged in.
-    private static HttpAnswer askLogin(String path) {
+    private HttpAnswer askLogin(String path, HttpPages.Request request) {
         if (!path.equals("me")) {
             throw Refusal.with(
                     Refusal.NOT_LOGGED_IN, ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in first");
@@ -184,6 +192,7 @@ public final class ConsolePages {
                 new JsonObject()
                         .with("user", null)
                         .with("loginNeeded", true)
+                        .with("loginObstacle", visitors.loginObstacle(request))
                         .with("clusterId", null)
                         .with("nodeId", null)
                         .with("version", null)
@@ -191,12 +200,6 @@ public final class ConsolePages {
     }
 
     private CompletableFuture<HttpAnswer> logIn(HttpPages.Request request) {
-        if (!visitors.hasUsers()) {
-            throw Refusal.with(
-                    Refusal.FORBIDDEN,
-                    ErrorCode.SASL_AUTHENTICATION_FAILED,
-                    "Nobody has a password here: that takes a listener with SASL/PLAIN or SCRAM");
-        }
         Input input = Input.of(text(request.body()));
         String user = input.text("user");
         String password = input.text("password");
@@ -215,6 +218,10 @@ public final class ConsolePages {
         if (session != null) {
             return CompletableFuture.completedFuture(
                     HttpAnswer.of(200, new JsonObject().with("user", user), session));
+        }
+        String obstacle = visitors.loginObstacle(request);
+        if (obstacle != null) {
+            throw Refusal.with(Refusal.FORBIDDEN, ErrorCode.SASL_AUTHENTICATION_FAILED, obstacle);
         }
         var refused = new CompletableFuture<HttpAnswer>();
         var _ =

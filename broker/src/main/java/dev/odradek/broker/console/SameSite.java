@@ -1,39 +1,35 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.broker.net.HttpPages;
-import java.net.InetAddress;
+import dev.odradek.broker.net.HttpPages.Request;
 import java.util.Locale;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/// Keeps the pages of other sites from using the console in the name of whoever looks at them.
+/// Prevents other sites from using the console through a visitor's browser.
 ///
-/// - A site may point its own name at this node (DNS rebinding). So the console answers only to
-///   addresses, and to names that the node's settings have.
-/// - A site may have the browser send requests here. So these must not say that they come from
-///   another site, and those that change something must have a header that such requests cannot.
+/// - A site may point its own name at this node (DNS rebinding). So without TLS, where no
+///   certificate vouches for the name, the console accepts only addresses and configured names.
+/// - A site may make the browser send requests here. So a request must not be cross-origin, and a
+///   POST needs a header that cross-origin requests cannot set.
 ///
-/// @param isOwnHost whether the settings name that host; in lower case
-record SameSite(Predicate<String> isOwnHost) {
+/// @param isOwnHost whether the settings name a host, which is given in lower case
+record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
     static final String HEADER = "x-odradek-console";
 
-    /// @throws Refusal when the visitor did not ask for this node
-    void checkHost(HttpPages.Request request) {
+    /// @throws Refusal if the request was addressed to an unknown name
+    void checkHost(Request request) {
         String host = request.header("host");
-        if (host == null || !isOwn(name(host))) {
+        if (host == null || !(isOwn(host) || isVerifiedByTls(request))) {
             throw Refusal.forbidden(
-                    "The console does not answer to this name: open it by the node's address, or by"
-                            + " a name in odradek.http.host or advertised.listeners");
+                    "The console does not answer to this name: open it by the node's address, or add"
+                            + " the name to odradek.http.allowed.hosts");
         }
     }
 
-    /// As [#checkHost], for what is more than a page.
-    void check(HttpPages.Request request) {
+    /// Checks the host and the origin of an API request.
+    void check(Request request) {
         checkHost(request);
-        String site = request.header("sec-fetch-site");
-        boolean isForeign = site != null && !site.equals("same-origin") && !site.equals("none");
-        if (isForeign || !isSameOrigin(request.header("origin"), request.header("host"))) {
-            throw Refusal.forbidden("Another site asked for this");
+        if (!isSameOrigin(request)) {
+            throw Refusal.forbidden("Cross-origin requests are not allowed");
         }
         if (request.isPost()) {
             String type = request.header("content-type");
@@ -47,30 +43,41 @@ record SameSite(Predicate<String> isOwnHost) {
         }
     }
 
-    private static boolean isSameOrigin(@Nullable String origin, @Nullable String host) {
-        return origin == null
-                || origin.equalsIgnoreCase("http://" + host)
-                || origin.equalsIgnoreCase("https://" + host);
+    /// A rebinding page can forge proxy headers, but not its `http://` origin.
+    private boolean isVerifiedByTls(Request request) {
+        String origin = request.header("origin");
+        return proxies.isEncrypted(request) && (origin == null || origin.startsWith("https://"));
     }
 
-    private boolean isOwn(String name) {
-        return !name.isEmpty()
-                && (name.equals("localhost") || isAddress(name) || isOwnHost.test(name));
-    }
-
-    private static boolean isAddress(String name) {
-        try {
-            var _ = InetAddress.ofLiteral(name);
-            return true;
-        } catch (IllegalArgumentException _) {
+    private boolean isSameOrigin(Request request) {
+        String site = request.header("sec-fetch-site");
+        if (site != null && !site.equals("same-origin") && !site.equals("none")) {
             return false;
         }
+        String origin = request.header("origin");
+        if (origin == null) {
+            return true;
+        }
+        String authority = Hosts.authority(origin);
+        String forwarded = Proxies.forwardedHost(request);
+        if (authority.isEmpty()) {
+            return false;
+        }
+        if (authority.equalsIgnoreCase(request.header("host"))
+                || authority.equalsIgnoreCase(forwarded)) {
+            return true;
+        }
+        // A proxy may replace Host without reporting it, or report it without the port. The
+        // browser has compared the origins itself, and pages cannot set this header.
+        return "same-origin".equals(site)
+                && (forwarded == null || Hosts.name(forwarded).equals(Hosts.name(authority)));
     }
 
-    /// Without the port, and without the brackets of IPv6.
-    private static String name(String host) {
-        int colon = host.startsWith("[") ? host.indexOf(']') : host.indexOf(':');
-        String name = colon < 0 ? host : host.substring(host.startsWith("[") ? 1 : 0, colon);
-        return name.toLowerCase(Locale.ROOT);
+    private boolean isOwn(String host) {
+        String name = Hosts.name(host);
+        return !name.isEmpty()
+                && (name.equals("localhost")
+                        || Hosts.address(host) != null
+                        || isOwnHost.test(name));
     }
 }

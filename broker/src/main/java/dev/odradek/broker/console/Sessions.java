@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Who has logged in to the console. A session ends by logout, after a while, and when there are
-/// too many: then the one that was not used for longest.
+/// Who has logged in to the console. A session ends by logout, with its credential, after a while,
+/// and when there are too many: then the one that was not used for longest.
 ///
 /// Thread-safe: all is behind this object's monitor.
 final class Sessions {
@@ -40,7 +40,8 @@ final class Sessions {
 
         private boolean isOver(long nowNanos) {
             return nowNanos - beganNanos > TimeUnit.MILLISECONDS.toNanos(LIFE_MS)
-                    || nowNanos - usedNanos > TimeUnit.MILLISECONDS.toNanos(IDLE_MS);
+                    || nowNanos - usedNanos > TimeUnit.MILLISECONDS.toNanos(IDLE_MS)
+                    || visitor.isLoggedOut();
         }
     }
 
@@ -54,6 +55,25 @@ final class Sessions {
     ///
     /// @return the secret that stands for it
     synchronized String begin(Visitor visitor) {
+        byte[] secret = new byte[TOKEN_BYTES];
+        random.nextBytes(secret);
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        add(token, visitor);
+        return token;
+    }
+
+    /// Returns the visitor of the session with this key, and begins one for `visitor` if there is
+    /// none. For clients that authenticate with every request.
+    synchronized Visitor findOrBegin(String key, Visitor visitor) {
+        Visitor known = find(key, visitor.connection().clientAddress());
+        if (known != null) {
+            return known;
+        }
+        add(key, visitor);
+        return visitor;
+    }
+
+    private void add(String token, Visitor visitor) {
         long nowNanos = clock.nanoTime();
         Iterator<Session> byUse = sessions.values().iterator();
         while (byUse.hasNext()) {
@@ -64,11 +84,7 @@ final class Sessions {
             byUse.remove();
             longestUnused.visitor.leave();
         }
-        byte[] secret = new byte[TOKEN_BYTES];
-        random.nextBytes(secret);
-        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
         sessions.put(token, new Session(visitor, nowNanos));
-        return token;
     }
 
     /// The visitor of a session, who still comes from the same address; null when there is none.

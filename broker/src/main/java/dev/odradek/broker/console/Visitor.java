@@ -7,8 +7,8 @@ import dev.odradek.broker.dispatch.RequestContext;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who looks at the console. Handlers and authorizers take him for a client of the node's
-/// first listener.
+/// A user of the console. Handlers and authorizers see a client of the listener whose credentials
+/// were used.
 ///
 /// Threads: any.
 final class Visitor {
@@ -16,6 +16,7 @@ final class Visitor {
     static final String CLIENT_ID = "odradek-console";
 
     private final ConnectionState connection;
+    private final @Nullable Identity identity;
     private final Clock clock;
     private volatile long throttledUntilNanos;
 
@@ -25,14 +26,34 @@ final class Visitor {
     /// The topics that he may know of, as found out last.
     private volatile Topics.@Nullable Seen topics;
 
+    /// A visitor without a password.
     Visitor(ConnectionState connection, Clock clock) {
+        this(connection, null, clock);
+    }
+
+    Visitor(Identity identity, Clock clock) {
+        this(identity.connection(), identity, clock);
+    }
+
+    private Visitor(ConnectionState connection, @Nullable Identity identity, Clock clock) {
         this.connection = connection;
+        this.identity = identity;
         this.clock = clock;
         this.throttledUntilNanos = clock.nanoTime();
     }
 
     ConnectionState connection() {
         return connection;
+    }
+
+    /// Null unless the visitor logged in with a password.
+    @Nullable Identity identity() {
+        return identity;
+    }
+
+    /// Whether the login is known to have expired or to be revoked. Does not block.
+    boolean isLoggedOut() {
+        return !connection.isOpen() || (identity != null && identity.password().hasEnded());
     }
 
     /// As in `User:alice`; null for somebody who did not log in.

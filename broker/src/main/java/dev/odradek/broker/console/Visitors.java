@@ -3,85 +3,108 @@ package dev.odradek.broker.console;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.HttpPages;
-import dev.odradek.wire.Principal;
-import java.net.InetAddress;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Tells who sent a request: somebody with a session, or on a cluster without an authorizer anybody
-/// at this machine.
+/// Finds the visitor behind a console request: by session cookie, by client certificate, or as an
+/// anonymous user on this machine.
 ///
-/// Threads: any.
+/// Threads: any; methods that may block say so.
 final class Visitors {
     private final Access access;
+    private final HttpAuthenticator authenticator;
     private final Sessions sessions;
+
+    /// Keeps quota state and caches of visitors without a cookie. Separate from [#sessions], since
+    /// these keys are not secret.
+    private final Sessions cookieless;
+
     private final Clock clock;
     private final String cookie;
 
-    /// All who need no session: none of them can do more than another.
-    private final Visitor nameless;
-
     /// @param nodeId browsers keep cookies by host, whatever the port
-    /// @param random nobody can guess what it yields
+    /// @param random cryptographically strong
     Visitors(Access access, int nodeId, Clock clock, RandomGenerator random) {
         this.access = access;
+        this.authenticator = access.authenticator();
         this.sessions = new Sessions(clock, random);
+        this.cookieless = new Sessions(clock, random);
         this.clock = clock;
         this.cookie = "odradek-" + nodeId;
-        this.nameless = new Visitor(access.connection(InetAddress.getLoopbackAddress()), clock);
     }
 
-    /// Null when the visitor has to log in.
+    /// Returns null if the visitor has to log in. May block.
     @Nullable Visitor find(HttpPages.Request request) {
-        String token = token(request);
-        Visitor known = token == null ? null : sessions.find(token, request.client());
-        return known == null && isOpenTo(request) ? nameless : known;
-    }
-
-    /// Behind a proxy everybody seems to be at this machine.
-    private boolean isOpenTo(HttpPages.Request request) {
-        return access.isOpen()
-                && request.client().isLoopbackAddress()
-                && request.header("forwarded") == null
-                && request.header("x-forwarded-for") == null;
-    }
-
-    /// Takes milliseconds.
-    ///
-    /// @return the header that gives the visitor a session; null when there is no such user with
-    ///   such a password
-    @Nullable String logIn(HttpPages.Request request, String user, String password) {
-        ConnectionState connection = access.connection(request.client());
-        Principal principal = access.logins().user(connection, user, password);
-        if (principal == null) {
+        Visitor known = bySession(request);
+        Identity identity = known == null ? null : known.identity();
+        if (identity != null && identity.password().revalidate()) {
+            return known;
+        }
+        ConnectionState client = authenticator.byCertificate(request);
+        if (client == null && access.allowsAnonymousConsole(request)) {
+            client = authenticator.anonymous(request);
+        }
+        if (client == null) {
             return null;
         }
-        connection.loggedIn(principal);
+        String key = client.clientAddress() + " " + client.listener() + " " + client.principal();
+        return cookieless.findOrBegin(key, new Visitor(client, clock));
+    }
+
+    /// Whether [#find] is likely to find a visitor. Does not block.
+    boolean looksKnown(HttpPages.Request request) {
+        return bySession(request) != null
+                || authenticator.certificateListener(request) != null
+                || access.allowsAnonymousConsole(request);
+    }
+
+    private @Nullable Visitor bySession(HttpPages.Request request) {
+        String token = token(request);
+        if (token == null) {
+            return null;
+        }
+        Visitor known = sessions.find(token, authenticator.proxies().clientAddress(request));
+        Identity identity = known == null ? null : known.identity();
+        return identity != null && authenticator.accepts(request, identity) ? known : null;
+    }
+
+    /// Explains why no password would be accepted with this request; null if one may be.
+    @Nullable String loginObstacle(HttpPages.Request request) {
+        return authenticator.passwordObstacle(request);
+    }
+
+    /// Begins a session. May block.
+    ///
+    /// @return the value of `Set-Cookie`; null if the password is rejected
+    @Nullable String logIn(HttpPages.Request request, String user, String password) {
+        Identity identity = authenticator.byPassword(request, user, password);
+        if (identity == null) {
+            return null;
+        }
         logOut(request);
-        return cookie(sessions.begin(new Visitor(connection, clock)), Sessions.LIFE_MS / 1000);
+        String token = sessions.begin(new Visitor(identity, clock));
+        return cookie(request, token, Sessions.LIFE_MS / 1000);
     }
 
-    /// Whether anybody can log in.
-    boolean hasUsers() {
-        return access.logins().hasUsers();
-    }
-
-    /// @return the header that takes the session away
+    /// Ends the session.
+    ///
+    /// @return the value of `Set-Cookie` that deletes the cookie
     String logOut(HttpPages.Request request) {
         String token = token(request);
         if (token != null) {
             sessions.end(token);
         }
-        return cookie("", 0);
+        return cookie(request, "", 0);
     }
 
-    private String cookie(String token, long seconds) {
+    private String cookie(HttpPages.Request request, String token, long seconds) {
         return cookie
                 + "="
                 + token
                 + "; Path=/console; Max-Age="
                 + seconds
-                + "; HttpOnly; SameSite=Strict";
+                + "; HttpOnly; SameSite=Strict"
+                + (Proxies.looksLikeHttps(request) ? "; Secure" : "");
     }
 
     private @Nullable String token(HttpPages.Request request) {

@@ -59,7 +59,7 @@ final class WebFiles {
                             + " connect-src 'self'; font-src 'self'; base-uri 'none';"
                             + " form-action 'none'; frame-ancestors 'none'",
                     "Referrer-Policy",
-                    "no-referrer",
+                    "same-origin",
                     "Cross-Origin-Resource-Policy",
                     "same-origin");
 

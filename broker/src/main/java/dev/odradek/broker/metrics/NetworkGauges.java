@@ -3,6 +3,7 @@ package dev.odradek.broker.metrics;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.net.ConnectionTraffic;
+import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.NetworkMeters;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.NodeNetwork;
@@ -40,6 +41,13 @@ public final class NetworkGauges {
         addLoops(metrics, server);
         addMemory(metrics, server);
         SocketGauges.add(metrics, server);
+    }
+
+    /// Adds the metrics of the HTTP port.
+    public static void addHttp(Metrics metrics, NodeNetwork network, HttpMeters http) {
+        if (network instanceof NetworkServer server) {
+            SocketGauges.addHttp(metrics, server.meters(), http);
+        }
     }
 
     private static void addLoops(Metrics metrics, NetworkServer server) {

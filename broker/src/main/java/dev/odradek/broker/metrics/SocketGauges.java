@@ -4,6 +4,7 @@ import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.net.Arrivals;
 import dev.odradek.broker.net.ConnectionTraffic;
+import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.LoopWork;
 import dev.odradek.broker.net.NetworkMeters;
 import dev.odradek.broker.net.NetworkServer;
@@ -60,6 +61,25 @@ final class SocketGauges {
                         }
                     }
                 });
+    }
+
+    /// The HTTP port appears as one more listener, so that existing alerts cover it. Names of real
+    /// listeners are in upper case.
+    static void addHttp(Metrics metrics, NetworkMeters meters, HttpMeters http) {
+        var values = new LinkedHashMap<String, Supplier<?>>();
+        meter(
+                values,
+                "successful-authentication",
+                meters,
+                http.traffic(),
+                ConnectionTraffic.LOGINS);
+        meter(
+                values,
+                "failed-authentication",
+                meters,
+                http.traffic(),
+                ConnectionTraffic.FAILED_LOGINS);
+        metrics.add(TYPE + ",listener=http,networkProcessor=0", new Metric.Group(values));
     }
 
     private static Metric count(int connections) {

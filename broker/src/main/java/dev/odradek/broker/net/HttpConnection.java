@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private final HttpPages pages;
     private final HttpBodies bodies;
+    private final HttpConnections connections;
+    private final InetSocketAddress peer;
+    private @Nullable SSLSession tls;
     private @Nullable Future<?> deadline;
     private boolean isRefused;
 
@@ -57,9 +61,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private record Arriving(HttpPages.Request head, HttpReply reply, HttpBodies.Body body) {}
 
-    HttpConnection(HttpPages pages, HttpBodies bodies) {
+    HttpConnection(
+            HttpPages pages,
+            HttpBodies bodies,
+            HttpConnections connections,
+            InetSocketAddress peer) {
         this.pages = pages;
         this.bodies = bodies;
+        this.connections = connections;
+        this.peer = peer;
+    }
+
+    /// Called when the TLS handshake has completed, before the first request.
+    void encrypted(SSLSession session) {
+        tls = session;
     }
 
     @Override
@@ -68,6 +83,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void await(ChannelHandlerContext context, long msMax) {
+        connections.markWaiting(context.channel());
         stopWaiting();
         deadline = context.executor().schedule(() -> close(context), msMax, TimeUnit.MILLISECONDS);
         context.channel().config().setAutoRead(true);
@@ -114,12 +130,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             reply.text(405, "Only GET and HEAD are answered, and POST by the console");
             return;
         }
-        HttpPages.Request asked = read(context, request, isPost);
+        HttpPages.Request asked = read(request, isPost);
         if (asked == null) {
-            refuse(context, reply, 400, "The address has an escape that is none");
+            refuse(context, reply, 400, "The URL contains an invalid percent-encoding");
         } else if (isPost) {
             post(context, request, asked, reply, isChunked ? -1 : sizeBytes);
         } else {
+            connections.markBusy(context.channel());
             pages.answer(asked, reply);
         }
     }
@@ -134,8 +151,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /// Null when the address cannot be decoded.
-    private static HttpPages.@Nullable Request read(
-            ChannelHandlerContext context, HttpRequest request, boolean isPost) {
+    private HttpPages.@Nullable Request read(HttpRequest request, boolean isPost) {
         try {
             var target =
                     new QueryStringDecoder(
@@ -145,7 +161,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     target.path(),
                     target.parameters(),
                     headers(request.headers()),
-                    ((InetSocketAddress) context.channel().remoteAddress()).getAddress(),
+                    new HttpPages.Transport(
+                            peer, tls, request.protocolVersion().equals(HttpVersion.HTTP_1_0)),
                     HttpBodies.NONE);
         } catch (IllegalArgumentException _) {
             return null;
@@ -199,6 +216,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             context.channel().config().setAutoRead(false);
             stopWaiting();
             arriving = null;
+            connections.markBusy(context.channel());
             pages.answer(request.head().with(request.body().end()), request.reply());
         }
     }

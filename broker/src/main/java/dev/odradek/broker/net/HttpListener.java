@@ -12,15 +12,13 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /// Serves HTTP on one event loop, which has other connections as well. Bounded are the connections,
 /// what a request may say, and how long a client may take for it.
 ///
 /// Event loop: that of all its connections.
 final class HttpListener extends ChannelInitializer<Channel> {
-    /// A browser keeps some, and must not take them from who watches the node.
-    static final int CONNECTIONS_MAX = 256;
-
     private static final int LINE_BYTES_MAX = 4096;
     private static final int HEADER_BYTES_MAX = 8192;
 
@@ -28,12 +26,15 @@ final class HttpListener extends ChannelInitializer<Channel> {
 
     private final HttpPages pages;
     private final HttpBodies bodies = new HttpBodies();
-    private int connectionCount;
+    private final HttpConnections connections = new HttpConnections();
+    private final @Nullable TlsEngines tls;
 
-    private HttpListener(HttpPages pages) {
+    private HttpListener(@Nullable TlsEngines tls, HttpPages pages) {
+        this.tls = tls;
         this.pages = pages;
     }
 
+    /// @param tls null to serve plain HTTP only
     /// @return the listening channel
     /// @throws IOException when the address cannot be bound
     static Channel open(
@@ -41,6 +42,7 @@ final class HttpListener extends ChannelInitializer<Channel> {
             Class<? extends ServerChannel> type,
             ByteBufAllocator allocator,
             InetSocketAddress address,
+            @Nullable TlsEngines tls,
             HttpPages pages)
             throws IOException {
         ChannelFuture bound =
@@ -49,7 +51,7 @@ final class HttpListener extends ChannelInitializer<Channel> {
                         .channel(type)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.ALLOCATOR, allocator)
-                        .childHandler(new HttpListener(pages))
+                        .childHandler(new HttpListener(tls, pages))
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -60,16 +62,19 @@ final class HttpListener extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel channel) {
-        if (connectionCount >= CONNECTIONS_MAX) {
-            var _ = channel.close();
+        if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) {
+            var _ = channel.close(); // already disconnected
             return;
         }
-        connectionCount++;
-        channel.closeFuture().addListener(_ -> connectionCount--);
+        connections.add(channel);
+        var connection = new HttpConnection(pages, bodies, connections, peer);
+        if (tls != null) {
+            channel.pipeline().addLast(new HttpsDetector(tls, pages, connection, peer));
+        }
         channel.pipeline()
                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, PIECE_BYTES_MAX))
                 // Requests that came together are answered one after the other.
                 .addLast(new FlowControlHandler())
-                .addLast(new HttpConnection(pages, bodies));
+                .addLast(connection);
     }
 }

@@ -3,19 +3,27 @@ package dev.odradek.broker.net;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// What a node answers over HTTP.
 public interface HttpPages {
+    /// How a request arrived.
+    ///
+    /// @param peer the other end of the connection, which may be a proxy
+    /// @param tls null for plain HTTP
+    /// @param isHttp10 whether the request is HTTP/1.0, which proxies send but browsers do not
+    record Transport(InetSocketAddress peer, @Nullable SSLSession tls, boolean isHttp10) {}
+
     /// A GET, or a POST with a body; a HEAD looks like the GET.
     ///
     /// @param path decoded
     /// @param query values by name, decoded
     /// @param headers by name in lower case; repeated ones are joined by commas, as RFC 9110 has
     ///   it. Some are secret
-    /// @param client where it came from
     /// @param body of a POST; empty before it is read, and without one. Not to be written to
     @SuppressWarnings("ArrayRecordComponent") // a carrier, never compared
     record Request(
@@ -23,17 +31,12 @@ public interface HttpPages {
             String path,
             Map<String, List<String>> query,
             Map<String, String> headers,
-            InetAddress client,
+            Transport transport,
             byte[] body) {
-        private static final byte[] NO_BODY = {};
 
-        /// A GET.
-        public Request(
-                String path,
-                Map<String, List<String>> query,
-                Map<String, String> headers,
-                InetAddress client) {
-            this(false, path, query, headers, client, NO_BODY);
+        /// Address of the other end of the connection.
+        public InetAddress peer() {
+            return transport.peer().getAddress();
         }
 
         /// @param name in lower case
@@ -43,13 +46,13 @@ public interface HttpPages {
         }
 
         Request with(byte[] content) {
-            return new Request(isPost, path, query, headers, client, content);
+            return new Request(isPost, path, query, headers, transport, content);
         }
 
         /// Without the secrets.
         @Override
         public String toString() {
-            return (isPost ? "POST " : "") + path + " from " + client;
+            return (isPost ? "POST " : "") + path + " from " + peer();
         }
     }
 
@@ -88,6 +91,11 @@ public interface HttpPages {
     default int bodyBytesMax(Request head) {
         return NO_POST;
     }
+
+    /// Called on the event loop when a client fails the TLS handshake.
+    ///
+    /// @param reason for the log
+    default void handshakeFailed(InetSocketAddress peer, String reason) {}
 
     /// Called on the event loop of the connection, which must not wait; the next request of the
     /// connection comes after the reply.

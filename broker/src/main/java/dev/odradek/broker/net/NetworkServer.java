@@ -228,10 +228,16 @@ public final class NetworkServer implements NodeNetwork {
 
     /// Any thread.
     @Override
-    public int serveHttp(InetSocketAddress address, HttpPages pages) throws IOException {
+    public int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
+            throws IOException {
         Channel listening =
                 HttpListener.open(
-                        loops.all().getLast(), loops.serverChannel(), allocator, address, pages);
+                        loops.all().getLast(),
+                        loops.serverChannel(),
+                        allocator,
+                        address,
+                        tls,
+                        pages);
         http.add(listening);
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }

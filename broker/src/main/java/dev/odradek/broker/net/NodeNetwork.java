@@ -84,9 +84,11 @@ public interface NodeNetwork extends AutoCloseable {
     /// Answers HTTP at another address, on an event loop that is there anyway. Ends with the
     /// network.
     ///
+    /// @param tls also serves HTTPS on the port; null for plain HTTP only
     /// @return the port, which was found where 0 was asked for
     /// @throws IOException when the address cannot be bound
-    default int serveHttp(InetSocketAddress address, HttpPages pages) throws IOException {
+    default int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
+            throws IOException {
         throw new IOException("this network speaks no HTTP");
     }
 

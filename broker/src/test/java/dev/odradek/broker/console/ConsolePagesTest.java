@@ -3,9 +3,7 @@ package dev.odradek.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.HttpPages;
-import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.net.InetAddress;
@@ -36,6 +34,7 @@ class ConsolePagesTest {
             new ConsolePages(
                     List.of(
                             Operation.get("see", (_, input) -> echo(input)),
+                            Operation.get("me", (_, input) -> echo(input)),
                             Operation.post("do", (_, input) -> echo(input)),
                             Operation.getLater("wait", (_, _) -> later),
                             Operation.get(
@@ -44,17 +43,13 @@ class ConsolePagesTest {
                                         throw new IllegalStateException("password=secret");
                                     })),
                     new Visitors(
-                            new Access(
-                                    "CLIENTS",
-                                    ListenerRole.BROKER,
-                                    true,
-                                    null,
-                                    new PasswordLogin(List.of(), new Random(1)),
-                                    tasks.queue("loop", 10)),
+                            TestAccess.of(true, clock, tasks.queue("loop", 10)),
                             1,
                             clock,
                             new Random(1)),
-                    new SameSite(host -> host.isEmpty() || host.equals("kafka.example.org")),
+                    new SameSite(
+                            host -> host.isEmpty() || host.equals("kafka.example.org"),
+                            new Proxies(List.of())),
                     tasks.pool("console", 1),
                     tasks.queue("timer", 10),
                     100);
@@ -101,7 +96,7 @@ class ConsolePagesTest {
     }
 
     private static HttpPages.Request get(String path, String... headers) {
-        return new HttpPages.Request(path, Map.of(), headers(headers), HERE);
+        return TestAccess.get(path, Map.of(), headers(headers), HERE);
     }
 
     private static HttpPages.Request post(String path, String body, String... headers) {
@@ -110,7 +105,12 @@ class ConsolePagesTest {
         all.putAll(headers(headers));
         all.values().removeIf(String::isEmpty);
         return new HttpPages.Request(
-                true, path, Map.of(), all, HERE, body.getBytes(StandardCharsets.UTF_8));
+                true,
+                path,
+                Map.of(),
+                all,
+                TestAccess.from(HERE),
+                body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static Map<String, String> headers(String... more) {
@@ -136,7 +136,7 @@ class ConsolePagesTest {
         ":9404, 403",
     })
     void onlyItsOwnNamesAreAnswered(String host, int status) {
-        assertThat(ask(get("/console/api/see", "host", host)).status).isEqualTo(status);
+        assertThat(ask(get("/console/api/me", "host", host)).status).isEqualTo(status);
         assertThat(ask(get("/console/tested.js", "host", host)).status).isEqualTo(status);
     }
 
@@ -190,12 +190,11 @@ class ConsolePagesTest {
 
     @Test
     void onlyThisMachineNeedsNoLogin() {
-        var fromElsewhere =
-                new HttpPages.Request("/console/api/see", Map.of(), headers(), ELSEWHERE);
+        var fromElsewhere = TestAccess.get("/console/api/see", Map.of(), headers(), ELSEWHERE);
         assertThat(ask(fromElsewhere).status).isEqualTo(401);
         assertThat(ask(get("/console/api/see", "x-forwarded-for", "10.0.0.7")).status)
                 .isEqualTo(401);
-        var me = new HttpPages.Request("/console/api/me", Map.of(), headers(), ELSEWHERE);
+        var me = TestAccess.get("/console/api/me", Map.of(), headers(), ELSEWHERE);
         assertThat(ask(me).content).contains("\"loginNeeded\":true", "\"clusterId\":null");
         assertThat(pages.bodyBytesMax(fromElsewhere)).isLessThan(10_000);
         assertThat(pages.bodyBytesMax(get("/console/api/see"))).isGreaterThan(1_000_000);
@@ -203,6 +202,67 @@ class ConsolePagesTest {
         // Nobody has a password.
         assertThat(ask(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}")).status)
                 .isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "forwarded, for=10.0.0.7",
+        "x-forwarded-host, kafka.example.com",
+        "x-forwarded-proto, https",
+        "x-forwarded-port, 443",
+        "x-real-ip, 10.0.0.7",
+        "via, 1.1 proxy",
+        "x-envoy-external-address, 10.0.0.7",
+        "host, kafka.example.org",
+        "host, 10.1.2.3:8080",
+        "referer, https://kafka.example.com/console/index.html",
+    })
+    void aLocalProxyGetsNoAnonymousAccess(String header, String value) {
+        assertThat(ask(get("/console/api/see", header, value)).status).isEqualTo(401);
+    }
+
+    @Test
+    void http10GetsNoAnonymousAccess() {
+        var transport = new HttpPages.Transport(TestAccess.from(HERE).peer(), null, true);
+        var request =
+                new HttpPages.Request(
+                        false, "/console/api/see", Map.of(), headers(), transport, new byte[0]);
+
+        assertThat(ask(request).status).isEqualTo(401);
+    }
+
+    /// 401 means that host and origin were accepted. Empty values are absent headers.
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:9404, k.example.com, https, https://k.example.com, '', 401",
+        "127.0.0.1:9404, k.example.com, https, https://k.example.com:8443, same-origin, 401",
+        "127.0.0.1:9404, '', '', https://k.example.com, same-origin, 401",
+        "k.example.com, '', https, https://k.example.com, '', 401",
+        "127.0.0.1:9404, k.example.com, https, https://evil.example.com, '', 403",
+        "127.0.0.1:9404, k.example.com, https, https://evil.example.com, same-origin, 403",
+        "127.0.0.1:9404, k.example.com, https, https://k.example.com, same-site, 403",
+        "127.0.0.1:9404, '', '', https://k.example.com, '', 403",
+        "evil.example.com, evil.example.com, https, http://evil.example.com, '', 403",
+        "evil.example.com, localhost, '', '', '', 403",
+    })
+    void checksTheOriginBehindAProxy(
+            String host, String forwarded, String scheme, String origin, String site, int status) {
+        var request =
+                post(
+                        "/console/api/do",
+                        "{}",
+                        "host",
+                        host,
+                        "x-forwarded-host",
+                        forwarded,
+                        "x-forwarded-proto",
+                        scheme,
+                        "origin",
+                        origin,
+                        "sec-fetch-site",
+                        site);
+
+        assertThat(ask(request).status).isEqualTo(status);
     }
 
     @Test

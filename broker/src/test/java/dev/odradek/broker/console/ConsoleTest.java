@@ -2,11 +2,9 @@ package dev.odradek.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.metrics.Metrics;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.HttpPages;
-import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.ByteArrayOutputStream;
@@ -36,14 +34,7 @@ class ConsoleTest {
 
     private String ask(String path, @Nullable String authorization, String... names) {
         var queue = tasks.queue("timer", 10);
-        var access =
-                new Access(
-                        "CLIENTS",
-                        ListenerRole.BROKER,
-                        takesAnybody,
-                        null,
-                        new PasswordLogin(List.of(), new Random(1)),
-                        queue);
+        var access = TestAccess.of(takesAnybody, clock, queue);
         var console =
                 new Console(
                         access,
@@ -55,7 +46,7 @@ class ConsoleTest {
                         100);
         answer = "";
         console.answer(
-                new HttpPages.Request(
+                TestAccess.get(
                         path,
                         names.length == 0 ? Map.of() : Map.of("names", List.of(names)),
                         authorization == null ? Map.of() : Map.of("authorization", authorization),

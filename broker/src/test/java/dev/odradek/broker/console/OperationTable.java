@@ -1,10 +1,8 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -41,14 +39,7 @@ public final class OperationTable {
                         () -> 0,
                         () -> 0,
                         clock);
-        var access =
-                new Access(
-                        "",
-                        ListenerRole.BROKER,
-                        true,
-                        null,
-                        new PasswordLogin(List.of(), new Random(1)),
-                        queue);
+        var access = TestAccess.of(true, clock, queue);
         var means =
                 new ConsoleOperations.Means(
                         new RequestDispatcher(),

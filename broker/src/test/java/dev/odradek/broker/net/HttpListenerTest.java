@@ -6,15 +6,17 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +33,7 @@ class HttpListenerTest {
     private final WorkerPool workers =
             new ThreadTasks(Clock.system(), (_, failure) -> failures.add(failure)).pool("http", 2);
     private final CountDownLatch brokenOff = new CountDownLatch(1);
+    private final Semaphore unanswered = new Semaphore(0);
     private final TestNode node = new TestNode();
     private int port;
 
@@ -39,6 +42,7 @@ class HttpListenerTest {
         port =
                 node.server.serveHttp(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        null,
                         new HttpPages() {
                             @Override
                             public int bodyBytesMax(Request head) {
@@ -87,6 +91,7 @@ class HttpListenerTest {
                                         out.write(new byte[10]);
                                         throw new IllegalStateException("a bug");
                                     }));
+            case "/never" -> unanswered.release();
             case "/post" -> reply.send(200, Map.of("X-Y", "z"), request.body());
             default -> reply.text(200, request.path() + " " + request.query());
         }
@@ -257,27 +262,52 @@ class HttpListenerTest {
         assertThat(brokenOff.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
-    @Test
-    void connectionsAreBounded() throws IOException {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "GET / HT",
+                "GET / HTTP/1.1\r\n\r\n",
+                "POST /post HTTP/1.1\r\nContent-Length: 9\r\n\r\nx",
+                "GET /never HTTP/1.1\r\n\r\n"
+            })
+    void oldConnectionsMakeRoomForNewOnes(String sent) throws Exception {
         List<Socket> open = new ArrayList<>();
         try {
-            for (int i = 0; i < HttpListener.CONNECTIONS_MAX; i++) {
-                open.add(connect());
+            for (int i = 0; i < HttpConnections.CONNECTIONS_MAX; i++) {
+                Socket socket = connect();
+                open.add(socket);
+                socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
+                if (sent.contains("/never")) {
+                    assertThat(unanswered.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
+                } else if (sent.endsWith("\r\n\r\n")) {
+                    assertThat(socket.getInputStream().read()).isEqualTo('H');
+                }
             }
-            try (Socket more = connect()) {
-                assertThat(more.getInputStream().read()).isEqualTo(-1);
+            // A connection that has not sent its request yet survives the next one.
+            try (Socket fresh = connect()) {
+                assertThat(isServed()).isTrue();
+                fresh.getOutputStream()
+                        .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+                assertThat(fresh.getInputStream().read()).isEqualTo('H');
             }
-            Socket first = open.getFirst();
-            first.getOutputStream()
-                    .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
-            InputStream answer = first.getInputStream();
-            assertThat(answer.read()).isEqualTo('H');
+            assertThat(isClosedByNode(open.getFirst())).isTrue();
         } finally {
             for (Socket each : open) {
                 each.close();
             }
         }
-        TestNode.await("there is room again", () -> isServed());
+    }
+
+    private static boolean isClosedByNode(Socket socket) throws IOException {
+        try {
+            socket.getInputStream().readAllBytes();
+            return true;
+        } catch (SocketTimeoutException _) {
+            return false;
+        } catch (SocketException _) {
+            return true; // reset
+        }
     }
 
     private boolean isServed() {

@@ -35,8 +35,8 @@ final class LoginAttempt {
         return mechanism;
     }
 
-    long sessionMsMax() {
-        return offer.sessionMsMax();
+    SaslListener.Offer offer() {
+        return offer;
     }
 
     boolean inRequests() {

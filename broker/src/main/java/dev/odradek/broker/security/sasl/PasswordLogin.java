@@ -1,83 +1,142 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.metadata.ScramCredential;
+import dev.odradek.metadata.ScramKey;
 import dev.odradek.metadata.ScramMechanism;
 import dev.odradek.wire.Principal;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Knows users by name and password, for protocols that send both. The mechanisms of the listeners
-/// decide: each has its own login, at which this side plays the client as well.
+/// Verifies user names and passwords with one SASL mechanism of a listener, for protocols that send
+/// both. It plays the client's side of the exchange itself, so the listener's plug-ins apply.
 ///
 /// Threads: any but event loops.
 public final class PasswordLogin {
     private static final String PLAIN = "PLAIN";
 
-    /// The longest login has two tokens of the client.
+    /// SCRAM, the longest exchange, has two client messages.
     private static final int TOKENS_MAX = 3;
 
-    private final Map<ServerMechanism, @Nullable ScramMechanism> ways = new LinkedHashMap<>();
+    private final SaslListener.Offer offer;
+    private final @Nullable ScramMechanism scram;
+    private final Function<ScramKey, @Nullable ScramCredential> stored;
+    private final Clock clock;
     private final RandomGenerator random;
 
-    /// @param listeners how clients log in at those whose users are to be known
-    /// @param random nobody can guess what it yields
-    public PasswordLogin(Collection<Authenticator.Factory> listeners, RandomGenerator random) {
+    /// Outcome of [#authenticate].
+    public sealed interface Result permits VerifiedPassword, Rejected {}
+
+    /// The user or the password is wrong.
+    ///
+    /// @param reason for the log only: it may reveal whether the user exists
+    public record Rejected(String reason) implements Result {}
+
+    private PasswordLogin(
+            SaslListener.Offer offer,
+            @Nullable ScramMechanism scram,
+            Function<ScramKey, @Nullable ScramCredential> stored,
+            Clock clock,
+            RandomGenerator random) {
+        this.offer = offer;
+        this.scram = scram;
+        this.stored = stored;
+        this.clock = clock;
         this.random = random;
-        for (Authenticator.Factory each : listeners) {
-            if (each instanceof SaslListener listener) {
-                listener.offers()
-                        .forEach((name, offer) -> {
-                            ScramMechanism scram = ScramMechanism.of(name);
-                            if (scram != null || name.equals(PLAIN)) {
-                                ways.put(offer.mechanism(), scram);
-                            }
-                        });
-            }
+    }
+
+    /// One for each password mechanism that is enabled on the listener, ordered by name.
+    ///
+    /// @param stored looks up the current SCRAM credential of a user
+    /// @param random cryptographically strong
+    public static List<PasswordLogin> of(
+            Authenticator.Factory listener,
+            Function<ScramKey, @Nullable ScramCredential> stored,
+            RandomGenerator random) {
+        var logins = new ArrayList<PasswordLogin>();
+        if (listener instanceof SaslListener sasl) {
+            new TreeMap<>(sasl.offers())
+                    .forEach((name, offer) -> {
+                        ScramMechanism scram = ScramMechanism.of(name);
+                        if (scram != null || name.equals(PLAIN)) {
+                            logins.add(
+                                    new PasswordLogin(offer, scram, stored, sasl.clock(), random));
+                        }
+                    });
         }
+        return logins;
     }
 
-    /// Whether anybody can log in.
-    public boolean hasUsers() {
-        return !ways.isEmpty();
+    /// Whether Kafka clients that use this mechanism never send the password itself.
+    public boolean hidesPassword() {
+        return scram != null;
     }
 
-    /// Null when no listener knows this user with this password.
-    public @Nullable Principal user(ConnectionState connection, String name, String password) {
-        var who = new UserPassword(name, password);
-        for (var way : ways.entrySet()) {
-            ScramMechanism scram = way.getValue();
-            ClientMechanism client =
-                    scram == null ? new PlainClient(who) : new ScramClient(scram, who, random);
-            Principal found = login(client.begin(""), way.getKey().begin(connection));
-            if (found != null) {
-                return found;
-            }
+    /// Takes milliseconds, or as long as a plug-in does.
+    public Result authenticate(ConnectionState connection, String user, String password) {
+        var who = new UserPassword(user, password);
+        // Read first: if the password changes during the exchange, the result is revoked.
+        BooleanSupplier isUnchanged = watchStoredCredential(user);
+        ServerExchange.Verdict verdict = exchange(connection, who);
+        if (!(verdict instanceof ServerExchange.Accepted accepted)) {
+            return new Rejected(
+                    verdict instanceof ServerExchange.Refused refused
+                            ? refused.reason()
+                            : "the SASL exchange did not complete");
         }
-        return null;
+        Principal principal = accepted.principal();
+        long lifetimeMs = offer.sessionLifetimeMs(accepted, clock.wallMs());
+        if (isUnchanged != null) {
+            return new VerifiedPassword(principal, lifetimeMs, isUnchanged, () -> true, clock);
+        }
+        // Only the mechanism knows these users, so it has to be given the password again.
+        BooleanSupplier isStillAccepted =
+                () ->
+                        exchange(connection, who) instanceof ServerExchange.Accepted again
+                                && again.principal().equals(principal);
+        return new VerifiedPassword(principal, lifetimeMs, () -> true, isStillAccepted, clock);
     }
 
-    private static @Nullable Principal login(
-            ClientMechanism.Exchange client, ServerExchange server) {
+    /// Returns null unless the mechanism takes its credentials from the cluster metadata.
+    private @Nullable BooleanSupplier watchStoredCredential(String user) {
+        ServerMechanism server =
+                offer.mechanism() instanceof NamedMechanism named
+                        ? named.mechanism()
+                        : offer.mechanism();
+        if (scram == null || !(server instanceof ScramServer)) {
+            return null;
+        }
+        var key = new ScramKey(user, scram.type());
+        ScramCredential credential = stored.apply(key);
+        return () -> credential != null && credential.equals(stored.apply(key));
+    }
+
+    /// Returns the last verdict; null if there was none.
+    private ServerExchange.@Nullable Verdict exchange(
+            ConnectionState connection, UserPassword who) {
+        ClientMechanism mechanism =
+                scram == null ? new PlainClient(who) : new ScramClient(scram, who, random);
+        ClientMechanism.Exchange client = mechanism.begin("");
+        ServerExchange server = offer.mechanism().begin(connection);
         try {
             byte[] challenge = {};
             for (int i = 0; i < TOKENS_MAX; i++) {
                 if (!(client.next(challenge) instanceof Step.Send(byte[] token))) {
                     return null;
                 }
-                switch (server.next(token)) {
-                    case ServerExchange.Challenge next -> challenge = next.token();
-                    case ServerExchange.Accepted accepted -> {
-                        return accepted.principal();
-                    }
-                    case ServerExchange.Refused _ -> {
-                        return null;
-                    }
+                ServerExchange.Verdict verdict = server.next(token);
+                if (!(verdict instanceof ServerExchange.Challenge next)) {
+                    return verdict;
                 }
+                challenge = next.token();
             }
             return null;
         } finally {

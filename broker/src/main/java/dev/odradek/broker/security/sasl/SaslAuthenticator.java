@@ -252,12 +252,7 @@ final class SaslAuthenticator implements Authenticator {
     /// @return how long the session lasts; 0 when it has no end
     private long admit(LoginAttempt current, ServerExchange.Accepted accepted) {
         deadline.pause();
-        long credentialMs =
-                accepted.expiresMs() == ServerExchange.Accepted.NEVER
-                        ? Long.MAX_VALUE
-                        : Math.max(0, accepted.expiresMs() - listener.clock().wallMs());
-        long sessionMsMax = current.sessionMsMax();
-        long lifetimeMs = Math.min(credentialMs, sessionMsMax > 0 ? sessionMsMax : Long.MAX_VALUE);
+        long lifetimeMs = current.offer().sessionLifetimeMs(accepted, listener.clock().wallMs());
         boolean hasEnd = lifetimeMs != Long.MAX_VALUE;
         session =
                 new Session(

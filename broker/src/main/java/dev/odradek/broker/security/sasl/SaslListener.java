@@ -21,7 +21,16 @@ record SaslListener(Map<String, Offer> offers, int frameBytesMax, int failureDel
     ///
     /// @param sessionMsMax `connections.max.reauth.ms`; 0 for sessions without an end
     /// @param workers judge the clients' tokens if the mechanism blocks
-    record Offer(ServerMechanism mechanism, long sessionMsMax, WorkerPool workers) {}
+    record Offer(ServerMechanism mechanism, long sessionMsMax, WorkerPool workers) {
+        /// Time until the client has to authenticate again; [Long#MAX_VALUE] for never.
+        long sessionLifetimeMs(ServerExchange.Accepted accepted, long wallMs) {
+            long credentialMs =
+                    accepted.expiresMs() == ServerExchange.Accepted.NEVER
+                            ? Long.MAX_VALUE
+                            : Math.max(0, accepted.expiresMs() - wallMs);
+            return Math.min(credentialMs, sessionMsMax > 0 ? sessionMsMax : Long.MAX_VALUE);
+        }
+    }
 
     SaslListener {
         offers = Map.copyOf(offers);

@@ -44,7 +44,7 @@ function Console() {
   }, [])
   return h(Loaded, {
     from: me,
-    children: known => (known.loginNeeded ? h(Login, { onDone: me.reload }) : h(Shell, { key: known.user, me: known, reload: me.reload }))
+    children: known => (known.loginNeeded ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload }) : h(Shell, { key: known.user, me: known, reload: me.reload }))
   })
 }
 

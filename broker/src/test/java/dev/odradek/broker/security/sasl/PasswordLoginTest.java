@@ -2,7 +2,6 @@ package dev.odradek.broker.security.sasl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
@@ -12,6 +11,7 @@ import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -19,60 +19,135 @@ import org.junit.jupiter.api.Test;
 
 class PasswordLoginTest {
     private static final ScramMechanism SHA = ScramMechanism.SHA_256;
+    private static final Principal ALICE = new Principal("User", "alice");
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final ConnectionState connection =
             new TestConnection(tasks, ListenerRole.BROKER).state();
+    private final Map<String, ScramCredential> users = new HashMap<>();
+    private boolean isKnownToPlugin = true;
+    private int pluginCalls;
 
-    private PasswordLogin logins(Map<String, ServerMechanism> mechanisms) {
-        WorkerPool workers = tasks.pool("login", 1);
-        var offers = new java.util.HashMap<String, SaslListener.Offer>();
-        mechanisms.forEach(
-                (name, each) -> offers.put(name, new SaslListener.Offer(each, 0, workers)));
-        return new PasswordLogin(List.of(new SaslListener(offers, 1000, 0, clock)), new Random(1));
+    private List<PasswordLogin> logins(String name, ServerMechanism mechanism, long reauthMs) {
+        var offer = new SaslListener.Offer(mechanism, reauthMs, tasks.pool("login", 1));
+        return PasswordLogin.of(
+                new SaslListener(Map.of(name, offer), 1000, 0, clock),
+                key -> users.get(key.user()),
+                new Random(1));
     }
 
-    private static ScramCredential credential(String password) {
+    private PasswordLogin scram(long reauthMs) {
+        var server = new ScramServer(SHA, users::get, "cluster", new Random(1));
+        return logins(SHA.mechanismName(), server, reauthMs).getFirst();
+    }
+
+    /// PLAIN as with a custom callback handler.
+    private PasswordLogin plugin(long expiresMs) {
+        ServerExchange exchange =
+                _ -> {
+                    pluginCalls++;
+                    return isKnownToPlugin
+                            ? new ServerExchange.Accepted(new byte[0], ALICE, expiresMs)
+                            : new ServerExchange.Refused(null, "unknown");
+                };
+        return logins("PLAIN", () -> exchange, 0).getFirst();
+    }
+
+    private void setPassword(String user, String password) {
         byte[] salt = "salt".getBytes(StandardCharsets.UTF_8);
-        return SHA.credential(salt, SHA.saltedPassword(password, salt, 4096), 4096);
+        users.put(user, SHA.credential(salt, SHA.saltedPassword(password, salt, 4096), 4096));
+    }
+
+    private VerifiedPassword verified(PasswordLogin login, String user, String password) {
+        return (VerifiedPassword) login.authenticate(connection, user, password);
+    }
+
+    private void assertRejected(PasswordLogin login, String user, String password) {
+        assertThat(login.authenticate(connection, user, password))
+                .isInstanceOf(PasswordLogin.Rejected.class);
     }
 
     @Test
-    void usersOfEachMechanismAreKnown() {
-        ScramCredential pencil = credential("pencil");
-        var logins =
-                logins(
-                        Map.of(
-                                "PLAIN",
-                                new PlainServer(
-                                        List.of(
-                                                new JaasEntry(
-                                                        JaasEntry.Module.PLAIN,
-                                                        Map.of("user_alice", "a:b")))),
-                                SHA.mechanismName(),
-                                new ScramServer(
-                                        SHA,
-                                        user -> user.equals("jörg") ? pencil : null,
-                                        "cluster",
-                                        new Random(1))));
+    void verifiesPlainPasswords() {
+        var entry = new JaasEntry(JaasEntry.Module.PLAIN, Map.of("user_alice", "a:b"));
+        PasswordLogin plain = logins("PLAIN", new PlainServer(List.of(entry)), 0).getFirst();
 
-        assertThat(logins.hasUsers()).isTrue();
-        assertThat(logins.user(connection, "alice", "a:b"))
-                .isEqualTo(new Principal("User", "alice"));
-        assertThat(logins.user(connection, "jörg", "pencil"))
+        assertThat(verified(plain, "alice", "a:b").principal()).isEqualTo(ALICE);
+        assertRejected(plain, "alice", "pencil");
+        assertRejected(plain, "alice\0a:b", "x");
+        assertRejected(plain, "", "");
+    }
+
+    @Test
+    void verifiesScramPasswords() {
+        setPassword("jörg", "pencil");
+
+        assertThat(verified(scram(0), "jörg", "pencil").principal())
                 .isEqualTo(new Principal("User", "jörg"));
-        assertThat(logins.user(connection, "jörg", "a:b")).isNull();
-        assertThat(logins.user(connection, "alice", "pencil")).isNull();
-        assertThat(logins.user(connection, "alice\0a:b", "x")).isNull();
-        assertThat(logins.user(connection, "", "")).isNull();
+        assertRejected(scram(0), "jörg", "a:b");
+        assertRejected(scram(0), "alice", "pencil");
+        assertRejected(scram(0), "", "");
     }
 
     @Test
     void otherMechanismsHaveNoPasswords() {
-        var logins = logins(Map.of("OAUTHBEARER", () -> _ -> new ServerExchange.Refused(null, "")));
+        assertThat(logins("OAUTHBEARER", () -> _ -> new ServerExchange.Refused(null, ""), 0))
+                .isEmpty();
+    }
 
-        assertThat(logins.hasUsers()).isFalse();
-        assertThat(logins.user(connection, "alice", "a")).isNull();
+    @Test
+    void endsWhenThePasswordChangesOrTheUserIsDeleted() {
+        setPassword("alice", "old");
+        VerifiedPassword old = verified(scram(0), "alice", "old");
+        setPassword("bob", "other");
+        assertThat(old.revalidate()).isTrue();
+
+        setPassword("alice", "new");
+        assertThat(old.hasEnded()).isTrue();
+
+        VerifiedPassword current = verified(scram(0), "alice", "new");
+        users.remove("alice");
+        assertThat(current.hasEnded()).isTrue();
+    }
+
+    @Test
+    void endsAfterConnectionsMaxReauthMs() {
+        setPassword("alice", "secret");
+        VerifiedPassword password = verified(scram(5_000), "alice", "secret");
+        tasks.runForMs(5_000);
+        assertThat(password.revalidate()).isTrue();
+
+        tasks.runForMs(1);
+
+        assertThat(password.revalidate()).isFalse();
+    }
+
+    @Test
+    void endsWhenATokenInPlaceOfThePasswordExpires() {
+        VerifiedPassword token = verified(plugin(clock.wallMs() + 300), "alice", "token");
+        assertThat(token.hasEnded()).isFalse();
+
+        tasks.runForMs(301);
+
+        assertThat(token.hasEnded()).isTrue();
+    }
+
+    @Test
+    void endsWhenAPluginNoLongerAcceptsThePassword() {
+        VerifiedPassword password =
+                verified(plugin(ServerExchange.Accepted.NEVER), "alice", "secret");
+        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        assertThat(password.revalidate()).isTrue();
+        assertThat(password.revalidate()).isTrue();
+        assertThat(pluginCalls).isEqualTo(2);
+
+        isKnownToPlugin = false;
+        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        assertThat(password.revalidate()).isFalse();
+
+        isKnownToPlugin = true;
+        tasks.runForMs(VerifiedPassword.RECHECK_MS);
+        assertThat(password.revalidate()).isFalse();
     }
 }

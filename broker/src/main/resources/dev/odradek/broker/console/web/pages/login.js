@@ -3,11 +3,12 @@ import { Field, filled } from '../ui/form.js'
 import { post } from '../ui/server.js'
 import { Problem } from '../ui/states.js'
 
-export function Login({ onDone }) {
+/** @param obstacle why the node would reject any password on this connection; the form is then hidden, so that none is sent */
+export function Login({ obstacle, onDone }) {
   const [failure, setFailure] = useState()
   const isBusy = useRef(false)
   const form = useRef()
-  useLayoutEffect(() => form.current.elements.user.focus(), [])
+  useLayoutEffect(() => form.current?.elements.user.focus(), [])
   async function submitted(event) {
     event.preventDefault()
     if (isBusy.current) return
@@ -26,14 +27,15 @@ export function Login({ onDone }) {
     { class: 'login' },
     h('img', { src: '/console/spool.svg', alt: '', width: 40, height: 40 }),
     h('h1', null, 'Odradek'),
-    h('p', null, 'Log in with the name and password that your Kafka clients use.'),
-    h(
-      'form',
-      { ref: form, onSubmit: submitted },
-      h(Field, { label: 'User', name: 'user', required: true, autocomplete: 'username' }),
-      h(Field, { label: 'Password', name: 'password', type: 'password', required: true, autocomplete: 'current-password' }),
-      failure && h(Problem, { failure }),
-      h('button', { class: 'main' }, 'Log in')
-    )
+    obstacle ? h(Problem, { failure: { message: obstacle } }) : h('p', null, 'Log in with the name and password that your Kafka clients use.'),
+    !obstacle &&
+      h(
+        'form',
+        { ref: form, onSubmit: submitted },
+        h(Field, { label: 'User', name: 'user', required: true, autocomplete: 'username' }),
+        h(Field, { label: 'Password', name: 'password', type: 'password', required: true, autocomplete: 'current-password' }),
+        failure && h(Problem, { failure }),
+        h('button', { class: 'main' }, 'Log in')
+      )
   )
 }

@@ -1,0 +1,35 @@
+package dev.odradek.broker.net;
+
+import dev.odradek.base.measure.Tally;
+import dev.odradek.base.time.Clock;
+
+/// Counts the authentications on the HTTP port.
+///
+/// Thread-safe: writes are guarded by this object's monitor.
+public final class HttpMeters {
+    private final Clock clock;
+    private final Tally<ConnectionTraffic> traffic;
+
+    public HttpMeters(Clock clock) {
+        this.clock = clock;
+        this.traffic = new Tally<>(ConnectionTraffic.class, clock.nanoTime());
+    }
+
+    public synchronized void succeeded() {
+        traffic.add(ConnectionTraffic.LOGINS, 1);
+    }
+
+    public synchronized void failed() {
+        traffic.add(ConnectionTraffic.FAILED_LOGINS, 1);
+    }
+
+    /// Called about once a second.
+    public synchronized void tick() {
+        traffic.tick(clock.nanoTime());
+    }
+
+    /// For reading only.
+    public Tally<ConnectionTraffic> traffic() {
+        return traffic;
+    }
+}

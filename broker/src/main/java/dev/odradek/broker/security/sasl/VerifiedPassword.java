@@ -1,0 +1,63 @@
+package dev.odradek.broker.security.sasl;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.wire.Principal;
+import java.util.function.BooleanSupplier;
+
+/// A successful password authentication. It stays valid until the credential expires,
+/// `connections.max.reauth.ms` has passed, the user is deleted, or the password changes.
+///
+/// Thread-safe.
+public final class VerifiedPassword implements PasswordLogin.Result {
+    /// Minimum time between two calls to a mechanism, which may query another server.
+    static final long RECHECK_MS = 1_000;
+
+    private final Principal principal;
+    private final long lifetimeMs;
+    private final BooleanSupplier isUnchanged;
+    private final BooleanSupplier isStillAccepted;
+    private final Clock clock;
+    private final long verifiedMs;
+    private volatile boolean isRevoked;
+
+    /// Guarded by this object's monitor.
+    private long recheckedMs;
+
+    /// @param lifetimeMs [Long#MAX_VALUE] for no limit
+    /// @param isUnchanged must not block
+    /// @param isStillAccepted may block
+    VerifiedPassword(
+            Principal principal,
+            long lifetimeMs,
+            BooleanSupplier isUnchanged,
+            BooleanSupplier isStillAccepted,
+            Clock clock) {
+        this.principal = principal;
+        this.lifetimeMs = lifetimeMs;
+        this.isUnchanged = isUnchanged;
+        this.isStillAccepted = isStillAccepted;
+        this.clock = clock;
+        this.verifiedMs = clock.monotonicMs();
+        this.recheckedMs = verifiedMs;
+    }
+
+    public Principal principal() {
+        return principal;
+    }
+
+    /// Whether it is known to be invalid. Does not block.
+    public boolean hasEnded() {
+        return isRevoked
+                || clock.monotonicMs() - verifiedMs > lifetimeMs
+                || !isUnchanged.getAsBoolean();
+    }
+
+    /// Whether it is still valid. May block in a plug-in; concurrent callers wait for the result.
+    public synchronized boolean revalidate() {
+        if (!hasEnded() && clock.monotonicMs() - recheckedMs >= RECHECK_MS) {
+            isRevoked = !isStillAccepted.getAsBoolean();
+            recheckedMs = clock.monotonicMs();
+        }
+        return !hasEnded();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.net.HttpMeters;
+import dev.odradek.broker.net.HttpPages;
+import dev.odradek.wire.Principal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+
+/// Access rules and requests for tests without a node.
+final class TestAccess {
+    private TestAccess() {}
+
+    /// One plaintext listener without passwords, and no authorizer.
+    static Access of(boolean allowsAnonymous, Clock clock, TaskQueue loop) {
+        var listener =
+                new ListenerPolicy(
+                        "CLIENTS",
+                        ListenerPolicy.Encryption.NONE,
+                        false,
+                        List.of(),
+                        allowsAnonymous ? _ -> Principal.ANONYMOUS : null);
+        var authenticator =
+                new HttpAuthenticator(
+                        List.of(listener),
+                        ListenerRole.BROKER,
+                        new Proxies(List.of()),
+                        new HttpMeters(clock),
+                        clock,
+                        loop);
+        return new Access(authenticator, null, false, allowsAnonymous);
+    }
+
+    static HttpPages.Transport from(InetAddress peer) {
+        return new HttpPages.Transport(new InetSocketAddress(peer, 50_000), null, false);
+    }
+
+    static HttpPages.Request get(
+            String path,
+            Map<String, List<String>> query,
+            Map<String, String> headers,
+            InetAddress peer) {
+        return new HttpPages.Request(false, path, query, headers, from(peer), new byte[0]);
+    }
+}
