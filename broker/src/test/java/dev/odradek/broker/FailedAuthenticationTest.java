@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.AuthenticationLog;
+import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.security.tls.TestAuthority;
@@ -29,7 +29,7 @@ class FailedAuthenticationTest {
 
     private static RunningNode node;
 
-    private final CaughtLog log = new CaughtLog(AuthenticationLog.LOGGER, Level.INFO);
+    private final CaughtLog log = new CaughtLog(AuthenticationLog.class.getName(), Level.INFO);
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {

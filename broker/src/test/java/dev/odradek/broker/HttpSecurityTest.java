@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.dispatch.AuthenticationLog;
+import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.security.tls.TestAuthority;
 import java.io.IOException;
@@ -38,7 +38,7 @@ class HttpSecurityTest {
     private static final SocketFactory PLAIN = SocketFactory.getDefault();
 
     private final TestAuthority authority = new TestAuthority("CN=ca");
-    private final CaughtLog log = new CaughtLog(AuthenticationLog.LOGGER, Level.INFO);
+    private final CaughtLog log = new CaughtLog(AuthenticationLog.class.getName(), Level.INFO);
     private Path root;
     private RunningNode node;
     private int port;
@@ -190,6 +190,12 @@ class HttpSecurityTest {
         assertThat(get(https, "/health/live").status()).isEqualTo(200);
         assertThat(get(PLAIN, TOPICS, login.cookie(), TLS_PROXY).status()).isEqualTo(403);
         assertThat(get(PLAIN, "/metrics").status()).isEqualTo(403);
+
+        String large = "{'name':'t'" + " ".repeat(500_000) + "}";
+        assertThat(send(https, "POST /console/api/topics/create", large, login.cookie()).status())
+                .isEqualTo(200);
+        String twoRequests = "GET /health/live HTTP/1.1\r\n\r\nGET /health/ready";
+        assertThat(send(https, twoRequests, "").text()).containsSubsequence("live\n", "ready\n");
 
         Certificate renewed = newCertificate();
         RunningCluster.await(

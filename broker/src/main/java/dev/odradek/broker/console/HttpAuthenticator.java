@@ -2,10 +2,10 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.AuthenticationLog;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.LogText;
+import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.HttpPages.Request;
 import dev.odradek.broker.security.sasl.PasswordLogin;

@@ -19,7 +19,7 @@ public enum CloseReason {
     LOST,
     /// A limit on connections.
     CONNECTION_LIMIT,
-    /// Authentication failed; [AuthenticationLog] logs every occurrence.
+    /// Authentication failed; every occurrence is logged.
     AUTHENTICATION,
     /// The client's login has run out, and it did not log in again.
     SESSION_OVER,

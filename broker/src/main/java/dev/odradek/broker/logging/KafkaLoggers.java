@@ -40,6 +40,9 @@ public final class KafkaLoggers {
                                     "kafka.network.Processor",
                                     "org.apache.kafka.common.network"),
                             ours(
+                                    "dev.odradek.broker.net.AuthenticationLog",
+                                    "org.apache.kafka.common.network.Selector"),
+                            ours(
                                     "dev.odradek.broker.partition",
                                     "kafka.cluster.Partition",
                                     "kafka.cluster"),

@@ -4,7 +4,6 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.dispatch.Answer;
-import dev.odradek.broker.dispatch.AuthenticationLog;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;

@@ -2,7 +2,6 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.measure.Tally;
-import dev.odradek.broker.dispatch.AuthenticationLog;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.security.tls.ClientNames;

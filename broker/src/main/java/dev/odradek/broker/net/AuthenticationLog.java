@@ -1,17 +1,17 @@
-package dev.odradek.broker.dispatch;
+package dev.odradek.broker.net;
 
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.LogText;
 import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs every failed authentication, on any port. The logger, the level and the beginning of the
-/// line are Kafka's, so that logging configurations and tools that block addresses keep working.
+/// Logs every failed authentication, on any port. The level and the beginning of the line are
+/// Kafka's, so that logging configurations and tools that block addresses keep working.
 ///
 /// Threads: any.
 public final class AuthenticationLog {
-    public static final String LOGGER = "org.apache.kafka.common.network.Selector";
-
-    private static final Logger log = LoggerFactory.getLogger(LOGGER);
+    private static final Logger log = LoggerFactory.getLogger(AuthenticationLog.class);
 
     private AuthenticationLog() {}
 
@@ -25,7 +25,7 @@ public final class AuthenticationLog {
     /// Logs that a re-authentication failed.
     ///
     /// @param reason may contain text from the client
-    public static void failedAgain(ConnectionState connection, String reason) {
+    static void failedAgain(ConnectionState connection, String reason) {
         write("re-authentication", connection, reason);
     }
 
