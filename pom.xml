@@ -66,7 +66,8 @@
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <surefire.version>3.5.4</surefire.version>
+    <!-- Before 3.6, Surefire loads test classes in Maven's own JVM, which may be older than they are. -->
+    <surefire.version>3.6.1</surefire.version>
 
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -58,7 +58,7 @@ if layer debian "$versions $(cat package/image/etc/{passwd,group,nsswitch.conf})
   for folder in bin sbin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
   # A list that is missing or old can be had anew by root.
   download || { [ "$(id -u)" = 0 ] && apt-get update -qq >/dev/null && download; } ||
-    { cat "$work/apt.log"; echo "Debian's packages can not be had: run apt-get update as root"; exit 1; }
+    { cat "$work/apt.log"; echo "Failed to download Debian's packages: run apt-get update as root"; exit 1; }
   for deb in "$work"/packages/*.deb; do
     dpkg-deb --fsys-tarfile "$deb" | tar -C "$root" -x --keep-directory-symlink --no-same-owner \
       --exclude='./usr/share/man' --exclude='./usr/share/locale' --exclude='./usr/share/info' --exclude='./usr/share/lintian' \

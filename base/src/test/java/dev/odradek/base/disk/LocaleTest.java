@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LocaleTest {
     private static final String LOCALE = "de_DE.ISO-8859-1";
     private static final Path GERMAN = Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo");
+    private static final Path GERMAN_DEFINITION = Path.of("/usr/share/i18n/locales/de_DE");
 
     @TempDir Path directory;
 
@@ -60,7 +61,7 @@ class LocaleTest {
     }
 
     private List<String> runInGerman(String... args) throws IOException, InterruptedException {
-        assumeThat(Files.exists(GERMAN))
+        assumeThat(Files.exists(GERMAN) && Files.exists(GERMAN_DEFINITION))
                 .as("the German texts of the C library (Debian: locales)")
                 .isTrue();
         Path locale = directory.resolve(LOCALE);

@@ -52,6 +52,8 @@ public final class Child implements AutoCloseable {
                             .directory(directory.toFile())
                             .redirectOutput(out.toFile())
                             .redirectError(err.toFile());
+            // Maven may run on an older Java, with JAVA_HOME set to that or not set at all.
+            builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
             builder.environment().putAll(environment);
             return new Child(builder.start(), out, err);
         } catch (IOException e) {

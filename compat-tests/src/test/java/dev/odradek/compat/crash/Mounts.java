@@ -25,6 +25,10 @@ final class Mounts {
     ///
     /// @param cleanUp runs before the test is skipped
     static void orSkip(Runnable cleanUp, String... command) {
+        if (!Requirement.isOnPath(command[0])) {
+            cleanUp.run();
+            Requirement.missing(command[0], "apt-get install util-linux mount e2fsprogs xfsprogs");
+        }
         Child.Ended ended = run(command);
         if (ended.status() != 0) {
             cleanUp.run();

@@ -89,7 +89,7 @@ public enum ForeignClient {
                     "apt-get install python3-confluent-kafka",
                     PYTHON,
                     "-c",
-                    "import confluent_kafka");
+                    "from confluent_kafka import Producer");
         }
     },
     KAFKAJS {

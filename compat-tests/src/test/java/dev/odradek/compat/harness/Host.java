@@ -62,10 +62,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
     /// @param brokers all their addresses
     public static Host of(Member member, String brokers) throws IOException {
         Path home = member.node().directory();
-        var systemd = List.of("bash", "-c", "command -v systemd-analyze");
-        if (Child.run(home, Map.of(), systemd).status() != 0) {
-            Requirement.missing("systemd-analyze", "apt-get install systemd");
-        }
+        Requirement.program("systemd-analyze", "systemd");
         Path logs = Files.createDirectories(home.resolve("logs"));
         var names =
                 Map.of(

@@ -3,7 +3,6 @@ package dev.odradek.compat.harness;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,30 +21,11 @@ public final class Machine implements AutoCloseable {
 
     /// @param directory where the shell begins, and its output is kept
     public static Machine start(Path directory, Map<String, String> environment) {
-        var command = new ArrayList<>(processNamespace(directory));
+        var command = new ArrayList<>(Namespaces.processes(directory));
         command.add("bash");
         var machine = new Machine(Child.start(directory, "shell", environment, command));
         machine.type("exec 2>&1");
         return machine;
-    }
-
-    /// What runs the command behind it in a process namespace, which ends with that command. The
-    /// test is skipped where there is none.
-    ///
-    /// @param directory where it is tried
-    public static List<String> processNamespace(Path directory) {
-        var command = new ArrayList<>(List.of("unshare"));
-        if (!System.getProperty("user.name").equals("root")) {
-            command.addAll(List.of("--user", "--map-root-user"));
-        }
-        command.addAll(List.of("--pid", "--fork", "--kill-child", "--mount-proc"));
-        var tried = new ArrayList<>(command);
-        tried.addAll(List.of("ps", "ax"));
-        if (Child.run(directory, Map.of(), tried).status() != 0) {
-            Requirement.missing(
-                    "a process namespace with ps", "apt-get install util-linux procps, as root");
-        }
-        return command;
     }
 
     /// Types commands, which may set variables for those that follow, and waits for the last one.

@@ -1,30 +1,52 @@
 package dev.odradek.compat.harness;
 
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/// What a test needs of the machine.
+/// Skips a test that this machine cannot run, and prints why.
+///
+/// Call these methods from a test or a lifecycle method, never from a static initializer: JUnit
+/// reports an exception from there as an error.
 public final class Requirement {
+    /// `.ci/run` fails when its log contains this prefix.
+    private static final String UNMET = "Test skipped, requirement not met: ";
+
     private Requirement() {}
 
-    /// Skips the test because a tool is missing; fails it where all tools are required, as in
-    /// continuous integration.
-    public static void missing(String tool, String install) {
-        skip(tool + " is not here; install it with: " + install);
+    /// Skips the test unless a program is on the `PATH`.
+    public static void program(String name, String debianPackage) {
+        if (!isOnPath(name)) {
+            missing(name, "apt-get install " + debianPackage);
+        }
     }
 
-    /// Skips the test because the machine cannot bear it; fails it where nothing may be skipped, as
-    /// in continuous integration.
+    public static boolean isOnPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
+
+    /// Skips the test because a tool is missing.
+    public static void missing(String tool, String install) {
+        skip(tool + " is missing; install it with: " + install);
+    }
+
+    /// Skips the test because of something that the user can change, such as a limit. With
+    /// `-Dodradek.compat.required=true` the test fails instead.
     public static void skip(String message) {
         if (Boolean.getBoolean("odradek.compat.required")) {
             throw new AssertionError(message);
         }
+        System.out.println(UNMET + message);
         throw new TestAbortedException(message);
     }
 
     /// Skips the test, even where nothing else may be skipped, because this machine does not allow
     /// what it needs and nothing that could be installed would help.
     public static void notAllowed(String message) {
-        System.out.println("skipped: " + message);
+        System.out.println("Test skipped, not allowed on this machine: " + message);
         throw new TestAbortedException(message);
     }
 }

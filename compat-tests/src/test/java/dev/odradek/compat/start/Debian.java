@@ -38,10 +38,14 @@ final class Debian {
         return new Bind(folder.toString(), new Volume(place), mode);
     }
 
-    private static void requireImage() {
+    static void requireEngine() {
         if (!DockerClientFactory.instance().isDockerAvailable()) {
-            Requirement.missing("a docker engine", "apt-get install docker.io; then start dockerd");
+            Requirement.missing("a Docker engine", "apt-get install docker.io; then start dockerd");
         }
+    }
+
+    private static void requireImage() {
+        requireEngine();
         try {
             DockerClientFactory.lazyClient().inspectImageCmd(IMAGE.asCanonicalNameString()).exec();
         } catch (NotFoundException _) {

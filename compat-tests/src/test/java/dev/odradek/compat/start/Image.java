@@ -1,52 +1,67 @@
 package dev.odradek.compat.start;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.utility.DockerImageName;
 
-/// The container image that the build makes with the profile `image`, loaded into the engine.
+/// Odradek's container image, built from the current package and loaded into the engine on first
+/// use. The test is skipped where that is not possible.
 final class Image {
-    private static final String SUFFIX = "-image.tar";
-    private static final DockerImageName NAME = load();
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
+
+    /// The last line of `package/image.sh`: the archive and the name of the image.
+    private static final Pattern BUILT = Pattern.compile("(?m)^(\\S+\\.tar): (\\S+), \\d+ MiB$");
+
+    private static @Nullable DockerImageName name;
 
     private Image() {}
 
     /// The image in the place of another one, as a user of Testcontainers says it.
-    static DockerImageName as(String other) {
-        return NAME.asCompatibleSubstituteFor(other);
+    static synchronized DockerImageName as(String other) {
+        if (name == null) {
+            name = buildAndLoad();
+        }
+        return name.asCompatibleSubstituteFor(other);
     }
 
-    private static DockerImageName load() {
-        if (!DockerClientFactory.instance().isDockerAvailable()) {
-            Requirement.missing("a docker engine", "apt-get install docker.io; then start dockerd");
-        }
-        List<Path> archives = archives();
-        if (archives.isEmpty()) {
-            Requirement.missing("the image of Odradek", "mvn -Pimage package");
-        }
-        String file = archives.getFirst().getFileName().toString();
-        try (InputStream archive = Files.newInputStream(archives.getFirst())) {
+    private static DockerImageName buildAndLoad() {
+        Debian.requireEngine();
+        Matcher built = BUILT.matcher(build());
+        assertThat(built.find()).as("package/image.sh names its result").isTrue();
+        try (InputStream archive = Files.newInputStream(Home.checkout().resolve(built.group(1)))) {
             DockerClientFactory.lazyClient().loadImageCmd(archive).exec();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        String version = file.substring(file.indexOf('-') + 1, file.length() - SUFFIX.length());
-        return DockerImageName.parse("odradek:" + version);
+        return DockerImageName.parse(built.group(2));
     }
 
-    private static List<Path> archives() {
-        try (Stream<Path> files = Files.list(Home.checkout().resolve("package/target"))) {
-            return files.filter(file -> file.toString().endsWith(SUFFIX)).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static String build() {
+        if (!Requirement.isOnPath("apt-get")) {
+            Requirement.skip("the image is built from Debian packages, which needs apt-get");
+        }
+        var command = List.of("bash", Home.checkout().resolve("package/image.sh").toString());
+        try (Child script = Child.start(Home.work().resolve("image"), "build", Map.of(), command)) {
+            int status = script.awaitExit(BUILD_TIMEOUT);
+            if (script.out().contains("Failed to download Debian's packages")) {
+                Requirement.missing("the package list of Debian", "apt-get update");
+            }
+            assertThat(status).as(script.printed()).isZero();
+            return script.out();
         }
     }
 }

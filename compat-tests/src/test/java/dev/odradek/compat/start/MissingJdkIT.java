@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Namespaces;
 import dev.odradek.compat.harness.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,11 +127,8 @@ class MissingJdkIT {
     private Child.Ended inNamespace(String mounts, Path javaHome, String command) {
         String clean =
                 "exec env -i HOME=" + room + " PATH=/usr/bin:/bin JAVA_HOME=" + javaHome + " ";
-        var namespace = new ArrayList<>(List.of("unshare"));
-        if (!System.getProperty("user.name").equals("root")) {
-            namespace.addAll(List.of("--user", "--map-root-user"));
-        }
-        namespace.addAll(List.of("--mount", "bash", "-e", "-c"));
+        var namespace = new ArrayList<>(Namespaces.mounts(room));
+        namespace.addAll(List.of("bash", "-e", "-c"));
         namespace.add(mounts + "\n" + clean + command);
         return Child.run(room, Map.of(), namespace);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Folders;
+import dev.odradek.compat.harness.Namespaces;
 import dev.odradek.compat.harness.Ports;
 import dev.odradek.compat.harness.RoundTrip;
 import dev.odradek.compat.harness.ScratchHome;
@@ -111,13 +112,9 @@ class QuickStartIT {
         Path barred = Files.createDirectories(home.path().resolve(readOnly));
         Path own = home.path().resolveSibling("quick-start-own");
         Folders.deleteTree(own);
-        var command = new ArrayList<>(List.of("unshare"));
-        if (!System.getProperty("user.name").equals("root")) {
-            command.addAll(List.of("--user", "--map-root-user"));
-        }
+        var command = new ArrayList<>(Namespaces.mounts(home.path()));
         command.addAll(
                 List.of(
-                        "--mount",
                         "bash",
                         "-e",
                         "-c",

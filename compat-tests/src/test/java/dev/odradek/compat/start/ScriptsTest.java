@@ -67,9 +67,7 @@ class ScriptsTest {
 
     @Test
     void shellCheckHasNothingToSay() {
-        if (inCheckout("command -v shellcheck").status() != 0) {
-            Requirement.missing("shellcheck", "apt-get install shellcheck");
-        }
+        Requirement.program("shellcheck", "shellcheck");
 
         Child.Ended ended = inCheckout("shellcheck -x --severity=warning bin/*.sh");
 

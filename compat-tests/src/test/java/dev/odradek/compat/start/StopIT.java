@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
 import dev.odradek.compat.harness.Home;
-import dev.odradek.compat.harness.Machine;
+import dev.odradek.compat.harness.Namespaces;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Requirement;
 import java.nio.file.Path;
@@ -136,23 +136,17 @@ class StopIT {
     /// Its `ps` cuts long lines, and has hardly an option of the usual one.
     @Test
     void withTheToolsOfBusyboxNodesStartAndStopToo() {
+        Requirement.program("busybox", "busybox");
         try (Node node = Node.create("stop busybox", Map.of("node.id", "19"))) {
             Path tools = node.directory().resolve("tools");
             String install =
                     """
-                    command -v busybox || exit 1
                     mkdir -p "$0"
                     for tool in $(busybox --list); do ln -s "$(command -v busybox)" "$0/$tool"; done
                     ln -sf "$(command -v bash)" "$0/bash"
                     """;
-            if (Child.run(
-                                    node.directory(),
-                                    Map.of(),
-                                    List.of("bash", "-c", install, tools.toString()))
-                            .status()
-                    != 0) {
-                Requirement.missing("busybox", "apt-get install busybox");
-            }
+            List<String> command = List.of("bash", "-c", install, tools.toString());
+            assertThat(Child.run(node.directory(), Map.of(), command).status()).isZero();
             node.environment("PATH", tools.toString()).format(Node.Kind.ODRADEK);
 
             Child.Ended ended =
@@ -188,7 +182,7 @@ class StopIT {
                         "PROPERTIES",
                         node.propertiesFile().toString());
         String whole = "cd \"$CHECKOUT\"; mkdir -p \"$LOG_DIR\"\n" + FUNCTIONS + script;
-        var command = new ArrayList<>(Machine.processNamespace(node.directory()));
+        var command = new ArrayList<>(Namespaces.processes(node.directory()));
         command.addAll(List.of("bash", "-c", whole));
         return Child.run(node.directory(), environment, command);
     }

@@ -1,0 +1,40 @@
+package dev.odradek.compat.harness;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Command prefixes that run a program in Linux namespaces of its own. Each method skips the test
+/// where the namespace cannot be created, and takes the directory in which it tries that.
+public final class Namespaces {
+    private Namespaces() {}
+
+    /// A process namespace that ends with the program, and in which `ps` works.
+    public static List<String> processes(Path directory) {
+        Requirement.program("ps", "procps");
+        return unshare(directory, "--pid", "--fork", "--kill-child", "--mount-proc");
+    }
+
+    /// A mount namespace in which the program may mount.
+    public static List<String> mounts(Path directory) {
+        Requirement.program("mount", "mount");
+        return unshare(directory, "--mount");
+    }
+
+    private static List<String> unshare(Path directory, String... options) {
+        Requirement.program("unshare", "util-linux");
+        var command = new ArrayList<>(List.of("unshare"));
+        if (!System.getProperty("user.name").equals("root")) {
+            command.addAll(List.of("--user", "--map-root-user"));
+        }
+        command.addAll(List.of(options));
+        var trial = new ArrayList<>(command);
+        trial.add("true");
+        Child.Ended ended = Child.run(directory, Map.of(), trial);
+        if (ended.status() != 0) {
+            Requirement.skip(ended.err().strip() + "; run as root, or allow user namespaces");
+        }
+        return List.copyOf(command);
+    }
+}
