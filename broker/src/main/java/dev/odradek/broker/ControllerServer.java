@@ -48,7 +48,7 @@ final class ControllerServer {
         BrokerConfig config = shared.config();
         NodeEnvironment environment = shared.environment();
         List<VersionedRecord> bootstrap =
-                BootstrapFile.read(environment.disk(), config.metadataLogDir());
+                BootstrapFile.initialRecords(environment.disk(), config.metadataLogDir());
         this.load = new QueueLoad(environment.clock());
         this.queue =
                 environment.tasks().queue("controller-" + config.nodeId(), QUEUE_CAPACITY, load);
@@ -59,7 +59,7 @@ final class ControllerServer {
                         Quorum.of(shared.metadata().quorum()),
                         settings(config, shared.clusterId(), environment.plugins()),
                         new ClusterConfigRules(shared.live()::current),
-                        bootstrap == null ? List.of() : bootstrap,
+                        bootstrap,
                         mutations,
                         environment.random());
         shared.metadata().host(controller);

@@ -1,6 +1,7 @@
 package dev.odradek.broker;
 
 import dev.odradek.metadata.MetadataReplayException;
+import dev.odradek.raft.record.UnsupportedRecordException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ final class StorageLostException extends RuntimeException {
     }
 
     static StorageLostException ofMetadata(Path directory, Throwable cause) {
+        if (cause.getCause() instanceof UnsupportedRecordException) {
+            return new StorageLostException(String.valueOf(cause.getMessage()), cause);
+        }
         if (cause instanceof MetadataReplayException) {
             // The disk is well: another release wrote what this one does not know.
             return new StorageLostException(

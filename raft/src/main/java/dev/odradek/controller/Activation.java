@@ -3,6 +3,7 @@ package dev.odradek.controller;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.VersionRange;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.metadata.AbortTransactionRecord;
 import dev.odradek.wire.metadata.BeginTransactionRecord;
@@ -10,17 +11,24 @@ import dev.odradek.wire.metadata.EndTransactionRecord;
 import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /// What a controller writes first when it becomes the active one. Source: Kafka 4.3.1
 /// ActivationRecordsGenerator.
 final class Activation {
     private Activation() {}
 
-    /// @param bootstrap the records of `bootstrap.checkpoint`; with none, those that a fresh
-    ///   cluster at the newest stable version has
+    /// @param bootstrap the records that formatting wrote; with none, those that a fresh cluster at
+    ///   the newest stable version has
     /// @param transactionOpen the log ends within a transaction
+    /// @throws IllegalStateException if the log is empty and `bootstrap` sets a feature level that
+    ///   is not `supported`
     static List<VersionedRecord> records(
-            ClusterView view, List<VersionedRecord> bootstrap, boolean transactionOpen) {
+            ClusterView view,
+            List<VersionedRecord> bootstrap,
+            Map<String, VersionRange> supported,
+            boolean transactionOpen) {
         var records = new ArrayList<VersionedRecord>();
         if (transactionOpen) {
             records.add(
@@ -30,18 +38,26 @@ final class Activation {
         if (view.image().features().metadataVersion().isPresent()) {
             return records;
         }
+        Map<String, Short> levels = Feature.levelsIn(bootstrap);
+        Optional<String> unsupported = Feature.firstUnsupported(levels, supported);
+        if (unsupported.isPresent()) {
+            throw new IllegalStateException(
+                    "Cannot initialize the metadata log: this controller was formatted with "
+                            + unsupported.get()
+                            + "; format it with an older --release-version");
+        }
         var version =
-                MetadataVersion.ofLevel(level(bootstrap, MetadataVersion.FEATURE_NAME))
+                MetadataVersion.ofLevel(level(levels, MetadataVersion.FEATURE_NAME))
                         .orElse(MetadataVersion.LATEST_PRODUCTION);
         if (version.isMetadataTransactionSupported()) {
             records.add(
                     VersionedRecord.of(new BeginTransactionRecord().name("Bootstrap records"), 0));
         }
-        if (level(bootstrap, MetadataVersion.FEATURE_NAME) == 0) {
+        if (level(levels, MetadataVersion.FEATURE_NAME) == 0) {
             records.add(feature(MetadataVersion.FEATURE_NAME, version.level()));
         }
         records.addAll(bootstrap);
-        if (level(bootstrap, Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName()) > 0) {
+        if (level(levels, Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName()) > 0) {
             records.add(
                     ConfigControl.record(
                             ConfigResource.ALL_BROKERS,
@@ -54,14 +70,8 @@ final class Activation {
         return records;
     }
 
-    private static short level(List<VersionedRecord> bootstrap, String feature) {
-        short level = 0;
-        for (var record : bootstrap) {
-            if (record.message() instanceof FeatureLevelRecord r && r.name().equals(feature)) {
-                level = r.featureLevel();
-            }
-        }
-        return level;
+    private static short level(Map<String, Short> levels, String feature) {
+        return levels.getOrDefault(feature, (short) 0);
     }
 
     private static VersionedRecord feature(String name, short level) {

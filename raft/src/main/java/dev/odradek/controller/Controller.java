@@ -404,6 +404,7 @@ public final class Controller implements QuorumListener {
                     Activation.records(
                             new ClusterView(history.newest(), configs),
                             bootstrap,
+                            settings.supportedFeatures(),
                             history.isInTransaction()));
         } catch (NotLeaderException e) {
             LOG.info("lost the leadership at once: {}", e.leader());

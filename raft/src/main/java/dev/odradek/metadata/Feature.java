@@ -1,5 +1,7 @@
 package dev.odradek.metadata;
 
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +119,31 @@ public enum Feature {
                     feature.featureName, new VersionRange((short) 0, feature.latestProduction()));
         }
         return ranges;
+    }
+
+    /// Describes the first of `levels` that is not supported, as in `share.version=2 (supported:
+    /// 0-1)`; empty if all are supported.
+    public static Optional<String> firstUnsupported(
+            Map<String, Short> levels, Map<String, VersionRange> supported) {
+        for (var level : levels.entrySet()) {
+            VersionRange range = supported.getOrDefault(level.getKey(), VersionRange.DISABLED);
+            if (!range.contains(level.getValue())) {
+                return Optional.of(
+                        level.getKey() + "=" + level.getValue() + " (supported: " + range + ")");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Returns the feature levels that `records` set, by feature name.
+    public static Map<String, Short> levelsIn(List<VersionedRecord> records) {
+        var levels = new LinkedHashMap<String, Short>();
+        for (var record : records) {
+            if (record.message() instanceof FeatureLevelRecord feature) {
+                levels.put(feature.name(), feature.featureLevel());
+            }
+        }
+        return levels;
     }
 
     /// Why `level` of this feature cannot stand beside `others`, in Kafka's words; empty when it

@@ -48,6 +48,14 @@ class FeatureControlTest {
     }
 
     @Test
+    void doesNotInitializeTheLogWithAnUnsupportedLevel() {
+        TestCluster unstable = TestCluster.at(MetadataVersion.LATEST_TESTING);
+
+        assertThat(unstable.controller.isActive()).isFalse();
+        assertThat(unstable.log.end).isEqualTo(1);
+    }
+
+    @Test
     void metadataVersionRisesOnlyWhenEveryControllerIsKnownToSupportIt() {
         int newest = MetadataVersion.LATEST_PRODUCTION.level();
         cluster.log.voters = Set.of(TestCluster.CONTROLLER, 10);

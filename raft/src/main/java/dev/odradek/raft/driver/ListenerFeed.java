@@ -35,8 +35,9 @@ final class ListenerFeed {
         nextOffset = offset;
     }
 
-    void snapshot(OffsetAndEpoch id, SnapshotReader reader) {
-        listener.onSnapshot(new Contents(id, reader));
+    /// @param withRecords false to present the snapshot as empty
+    void snapshot(OffsetAndEpoch id, SnapshotReader reader, boolean withRecords) {
+        listener.onSnapshot(new Contents(id, reader, withRecords));
         nextOffset = id.offset();
     }
 
@@ -68,7 +69,8 @@ final class ListenerFeed {
                 batch.sizeBytes());
     }
 
-    private record Contents(OffsetAndEpoch id, SnapshotReader reader) implements SnapshotContents {
+    private record Contents(OffsetAndEpoch id, SnapshotReader reader, boolean withRecords)
+            implements SnapshotContents {
         @Override
         public long lastContainedLogTimestampMs() {
             return reader.lastContainedLogTimestampMs();
@@ -84,7 +86,7 @@ final class ListenerFeed {
             return new Iterator<>() {
                 @Override
                 public boolean hasNext() {
-                    return reader.hasNext();
+                    return withRecords && reader.hasNext();
                 }
 
                 @Override

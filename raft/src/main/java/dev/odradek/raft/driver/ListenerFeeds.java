@@ -5,6 +5,7 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.store.BatchCodec;
 import dev.odradek.raft.store.MetadataBatch;
 import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.raft.store.StoredRecords;
 import dev.odradek.wire.record.BatchScanner;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class ListenerFeeds {
             return;
         }
         try (var reader = store.snapshotFiles().open(latest)) {
-            feed.snapshot(latest, reader);
+            feed.snapshot(latest, reader, StoredRecords.isState(store, latest));
         }
     }
 

@@ -1,7 +1,8 @@
 package dev.odradek.raft.record;
 
 /// Bytes in the metadata log or a snapshot that are no record this release knows.
-public final class MalformedRecordException extends RuntimeException {
+public sealed class MalformedRecordException extends RuntimeException
+        permits UnsupportedRecordException {
     public MalformedRecordException(String what) {
         super(what);
     }

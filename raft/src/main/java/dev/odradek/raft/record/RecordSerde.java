@@ -7,6 +7,8 @@ import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.UnsupportedVersionException;
 import dev.odradek.wire.metadata.MetadataRecords;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The value of a record in the metadata log:
 ///
@@ -20,6 +22,14 @@ import io.netty.buffer.ByteBuf;
 /// Source: Kafka class AbstractApiMessageSerde.
 public final class RecordSerde {
     private static final int FRAME_VERSION = 1;
+
+    /// Selects records by their header, before their fields are parsed.
+    @FunctionalInterface
+    public interface Filter {
+        Filter ALL = (_, _) -> true;
+
+        boolean accepts(short type, short version);
+    }
 
     private RecordSerde() {}
 
@@ -48,6 +58,11 @@ public final class RecordSerde {
     ///
     /// @throws MalformedRecordException when they are anything else than one whole known record
     public static VersionedRecord read(ByteBuf value) {
+        return Objects.requireNonNull(read(value, Filter.ALL));
+    }
+
+    /// As [#read(ByteBuf)], but returns null for a record that `filter` does not accept.
+    public static @Nullable VersionedRecord read(ByteBuf value, Filter filter) {
         var reader = new MessageReader(value);
         try {
             int frameVersion = reader.readUnsignedVarint();
@@ -57,6 +72,9 @@ public final class RecordSerde {
             }
             short apiKey = readShort(reader, "type");
             short version = readShort(reader, "version");
+            if (!filter.accepts(apiKey, version)) {
+                return null;
+            }
             Message message = MetadataRecords.read(reader, apiKey, version);
             if (reader.remaining() > 0) {
                 throw new MalformedRecordException(

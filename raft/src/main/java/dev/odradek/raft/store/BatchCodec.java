@@ -6,6 +6,7 @@ import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.record.MalformedRecordException;
 import dev.odradek.raft.record.RecordSerde;
+import dev.odradek.raft.record.UnsupportedRecordException;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
@@ -108,6 +109,11 @@ public final class BatchCodec {
     ///
     /// @throws MalformedRecordException when it is damaged or holds what this release cannot read
     public static MetadataBatch read(ByteBuf buffer, int at) {
+        return read(buffer, at, RecordSerde.Filter.ALL);
+    }
+
+    /// As [#read(ByteBuf, int)], without the data records that `filter` does not accept.
+    static MetadataBatch read(ByteBuf buffer, int at, RecordSerde.Filter filter) {
         try {
             var view = new RecordBatchView().wrap(buffer, at);
             if (!view.isCrcValid()) {
@@ -126,7 +132,7 @@ public final class BatchCodec {
                     if (view.isControl()) {
                         quorumRecords.add(quorumRecord(cursor, value));
                     } else {
-                        records.add(RecordSerde.read(value));
+                        addRecord(value, filter, records);
                     }
                 }
             }
@@ -144,6 +150,18 @@ public final class BatchCodec {
                 | MalformedCompressionException
                 | DecompressionLimitException e) {
             throw new MalformedRecordException("batch at byte " + at + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void addRecord(
+            ByteBuf value, RecordSerde.Filter filter, List<VersionedRecord> records) {
+        try {
+            VersionedRecord record = RecordSerde.read(value, filter);
+            if (record != null) {
+                records.add(record);
+            }
+        } catch (MalformedRecordException e) {
+            throw new UnsupportedRecordException(e);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.odradek.raft.store;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,18 +11,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `bootstrap.checkpoint`: the records, features above all, with which the first controller begins
-/// an empty metadata log. Source: Kafka class BootstrapDirectory.
+/// an empty metadata log. Kafka 4.4 writes them into the snapshot at offset 0 instead (KIP-1170).
+/// Source: Kafka class BootstrapDirectory.
 public final class BootstrapFile {
     public static final String NAME = "bootstrap.checkpoint";
 
     private BootstrapFile() {}
+
+    /// Returns the records with which an empty metadata log begins: the data records of the
+    /// snapshot at offset 0, or if there are none, those of `bootstrap.checkpoint`.
+    ///
+    /// @return empty if formatting left none; the log then begins with the latest features
+    /// @throws MetadataFileException if a file is damaged
+    public static List<VersionedRecord> initialRecords(Disk disk, Path metadataLogDir)
+            throws IOException {
+        Path partition = metadataLogDir.resolve(PartitionMetadataLog.DIRECTORY_NAME);
+        List<VersionedRecord> records =
+                records(disk, new SnapshotFiles(disk, partition).path(OffsetAndEpoch.ZERO));
+        if (records == null || records.isEmpty()) {
+            records = read(disk, metadataLogDir);
+        }
+        return records == null ? List.of() : records;
+    }
 
     /// @param logDirectory one of `log.dirs`
     /// @return null when there is no such file: the log then begins with the latest features
     /// @throws MetadataFileException when it is damaged
     public static @Nullable List<VersionedRecord> read(Disk disk, Path logDirectory)
             throws IOException {
-        Path path = logDirectory.resolve(NAME);
+        return records(disk, logDirectory.resolve(NAME));
+    }
+
+    private static @Nullable List<VersionedRecord> records(Disk disk, Path path)
+            throws IOException {
         if (!disk.exists(path)) {
             return null;
         }

@@ -5,6 +5,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.raft.core.LogView;
 import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.UnsupportedRecordException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeSet;
@@ -87,6 +88,9 @@ public final class MetadataStore implements LogView, AutoCloseable {
     /// An error that names this log.
     public MetadataFileException damagedLog(
             long offset, @Nullable String what, @Nullable Throwable cause) {
+        if (cause instanceof UnsupportedRecordException unsupported) {
+            return MetadataFileException.unsupported(directory, "offset " + offset, unsupported);
+        }
         String text = "the log is damaged at offset " + offset + ": " + what;
         String remedy =
                 "restore the directory, or format it anew if other controllers have the metadata";

@@ -3,6 +3,8 @@ package dev.odradek.raft.store;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskFile;
 import dev.odradek.raft.record.MalformedRecordException;
+import dev.odradek.raft.record.RecordSerde;
+import dev.odradek.raft.record.UnsupportedRecordException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -22,13 +24,15 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
 
     private final Path path;
     private final DiskFile file;
+    private final RecordSerde.Filter filter;
     private final long sizeBytes;
     private long position;
     private boolean footerSeen;
     private @Nullable MetadataBatch next;
     private long lastContainedLogTimestampMs;
 
-    private SnapshotReader(Path path, DiskFile file) throws IOException {
+    private SnapshotReader(Path path, DiskFile file, RecordSerde.Filter filter) throws IOException {
+        this.filter = filter;
         this.path = path;
         this.file = file;
         this.sizeBytes = file.sizeBytes();
@@ -38,7 +42,12 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
     ///
     /// @throws MetadataFileException when it has none
     public static SnapshotReader open(Disk disk, Path path) throws IOException {
-        var reader = new SnapshotReader(path, disk.open(path, Disk.Access.READ));
+        return open(disk, path, RecordSerde.Filter.ALL);
+    }
+
+    /// As [#open(Disk, Path)], without the data records that `filter` does not accept.
+    static SnapshotReader open(Disk disk, Path path, RecordSerde.Filter filter) throws IOException {
+        var reader = new SnapshotReader(path, disk.open(path, Disk.Access.READ), filter);
         boolean opened = false;
         try {
             reader.readHeader();
@@ -119,7 +128,9 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         ByteBuf batchBytes = Unpooled.wrappedBuffer(bytes.array());
         MetadataBatch batch;
         try {
-            batch = BatchCodec.read(batchBytes, 0);
+            batch = BatchCodec.read(batchBytes, 0, filter);
+        } catch (UnsupportedRecordException e) {
+            throw MetadataFileException.unsupported(path, "byte " + position, e);
         } catch (MalformedRecordException e) {
             throw malformed("is damaged at byte " + position + ": " + e.getMessage(), e);
         }

@@ -1,16 +1,12 @@
 package dev.odradek.raft.store;
 
 import dev.odradek.raft.core.VoterHistory;
-import dev.odradek.raft.record.MalformedRecordException;
 import dev.odradek.raft.record.OffsetAndEpoch;
-import dev.odradek.wire.record.BatchScanner;
-import io.netty.buffer.ByteBuf;
+import dev.odradek.raft.record.RecordSerde;
 import java.io.IOException;
 
 /// Reads what the latest snapshot and the log say about voters and `kraft.version`.
 public final class VoterHistoryReader {
-    private static final int READ_BYTES = 1024 * 1024;
-
     private final MetadataStore store;
     private final VoterHistory history;
 
@@ -24,33 +20,15 @@ public final class VoterHistoryReader {
     ///
     /// @throws MetadataFileException when one of them is damaged
     public void readAll() throws IOException {
-        long offset = readSnapshot();
-        var scanner = new BatchScanner();
-        while (offset < store.log().endOffset()) {
-            ByteBuf batches = store.log().read(offset, READ_BYTES);
-            scanner.over(batches);
-            long before = offset;
-            while (scanner.next()) {
-                if (scanner.batch().baseOffset() >= offset) {
-                    readBatch(batches, scanner.batch().at());
-                    offset = scanner.batch().nextOffset();
+        var batches = new LogBatches(store, readSnapshot());
+        while (batches.next()) {
+            if (batches.isControl()) {
+                MetadataBatch batch = batches.read(RecordSerde.Filter.ALL);
+                long offset = batch.baseOffset();
+                for (QuorumRecord record : batch.quorumRecords()) {
+                    add(offset++, record);
                 }
             }
-            if (offset == before) {
-                throw store.damagedLog(offset, "no whole batch there", null);
-            }
-        }
-    }
-
-    private void readBatch(ByteBuf batches, int at) {
-        try {
-            long offset = batches.getLong(at);
-            for (QuorumRecord record : BatchCodec.readControl(batches, at)) {
-                add(offset, record);
-                offset++;
-            }
-        } catch (MalformedRecordException e) {
-            throw store.damagedLog(batches.getLong(at), e.getMessage(), e);
         }
     }
 

@@ -18,6 +18,7 @@ import dev.odradek.wire.message.FetchSnapshotRequest;
 import dev.odradek.wire.message.FetchSnapshotResponse;
 import dev.odradek.wire.message.VoteRequest;
 import dev.odradek.wire.message.VoteResponse;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,50 @@ class MetadataQuorumTest {
                                 + "\"votedDirectoryId\":\"AAAAAAAAAAAAAAAAAAAAAA\","
                                 + "\"data_version\":1}");
         node.stop();
+    }
+
+    /// Returns what a listener replays after a restart, where formatting wrote `formatted` into the
+    /// snapshot at offset 0 and the log begins with `first`.
+    private List<VersionedRecord> replayed(VersionedRecord formatted, VersionedRecord first)
+            throws IOException {
+        var node = new TestQuorum(dir);
+        Files.createDirectories(node.directory());
+        try (var writer =
+                new SnapshotFiles(node.disk, node.directory())
+                        .create(
+                                OffsetAndEpoch.ZERO,
+                                0,
+                                0,
+                                "format",
+                                (short) 1,
+                                TestQuorum.soleVoter())) {
+            writer.append(List.of(formatted));
+            writer.finish();
+        }
+        assertThat(node.start().recorder.records).isEmpty();
+        node.quorum.append(1, List.of(first));
+        node.tasks.runDue();
+        node.stop();
+        node.start().stop();
+        return node.recorder.records;
+    }
+
+    @Test
+    void recordsOfTheFormatAreNotReplayed() throws IOException {
+        var bootstrap =
+                VersionedRecord.of(
+                        new FeatureLevelRecord().name("metadata.version").featureLevel((short) 30),
+                        0);
+
+        assertThat(replayed(TestQuorum.config("a", "1"), bootstrap)).containsExactly(bootstrap);
+    }
+
+    @Test
+    void logWithoutBootstrapRecordsStillBuildsOnTheFormat() throws IOException {
+        var formatted = TestQuorum.config("a", "1");
+        var later = TestQuorum.config("b", "2");
+
+        assertThat(replayed(formatted, later)).containsExactly(formatted, later);
     }
 
     @Test

@@ -1,0 +1,59 @@
+package dev.odradek.raft.store;
+
+import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.RecordSerde;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.metadata.BeginTransactionRecord;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The data records that make up the cluster's state in a [MetadataStore].
+public final class StoredRecords {
+    private StoredRecords() {}
+
+    /// Reads the latest snapshot and the rest of the log in order, including uncommitted records.
+    ///
+    /// @throws MetadataFileException if a file is damaged or was written by a newer release
+    public static void forEach(
+            MetadataStore store, RecordSerde.Filter filter, Consumer<VersionedRecord> consumer)
+            throws IOException {
+        OffsetAndEpoch snapshot = store.latestSnapshot();
+        if (snapshot != null && isState(store, snapshot)) {
+            try (var reader =
+                    SnapshotReader.open(
+                            store.disk(), store.snapshotFiles().path(snapshot), filter)) {
+                reader.forEachRemaining(batch -> batch.records().forEach(consumer));
+            }
+        }
+        var batches =
+                new LogBatches(store, snapshot == null ? store.startOffset() : snapshot.offset());
+        while (batches.next()) {
+            batches.read(filter).records().forEach(consumer);
+        }
+    }
+
+    /// Whether the data records of a snapshot are part of the cluster's state.
+    ///
+    /// Those of the snapshot at offset 0 are not: they are the output of formatting, which counts
+    /// only once the first active controller has appended it to the log (KIP-1170). The exception
+    /// is a log that does not begin with bootstrap records. Earlier releases of this broker wrote
+    /// such logs on top of that snapshot.
+    public static boolean isState(MetadataStore store, OffsetAndEpoch snapshot) throws IOException {
+        if (!snapshot.equals(OffsetAndEpoch.ZERO)) {
+            return true;
+        }
+        var batches = new LogBatches(store, store.startOffset());
+        while (batches.next()) {
+            List<VersionedRecord> records = batches.read(RecordSerde.Filter.ALL).records();
+            if (!records.isEmpty()) {
+                Message first = records.getFirst().message();
+                return !(first instanceof BeginTransactionRecord
+                        || first instanceof FeatureLevelRecord);
+            }
+        }
+        return false;
+    }
+}
