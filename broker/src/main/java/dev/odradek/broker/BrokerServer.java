@@ -304,6 +304,8 @@ final class BrokerServer {
 
         // Who applies each image of the cluster, in this order.
         MetadataPublisher publisher = metadata.publisher();
+        // Not earlier: a start that fails before the first image keeps the clean-shutdown markers.
+        publisher.subscribe((_, _) -> logs.markInUse());
         // Before the replicas, which make logs.
         publisher.subscribe(new CordonedDirectories(live, logs, lifecycle::directoriesCordoned));
         publisher.subscribe(replication::onImage);
@@ -599,7 +601,6 @@ final class BrokerServer {
         groupWorkers.close(WorkerPool.OTHERS_MS_MAX);
         requestWorkers.close();
         clientMetrics.close();
-        long brokerEpoch = lifecycle.brokerEpoch();
-        logs.close(brokerEpoch >= 0 ? brokerEpoch : logs.previousBrokerEpoch());
+        logs.close(lifecycle.brokerEpoch());
     }
 }

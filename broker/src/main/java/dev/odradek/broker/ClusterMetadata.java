@@ -10,6 +10,7 @@ import dev.odradek.broker.metadata.MeasuredListener;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metadata.ObserverSnapshots;
+import dev.odradek.broker.storage.StorageCompatibility;
 import dev.odradek.controller.Controller;
 import dev.odradek.controller.Quorum;
 import dev.odradek.log.PartitionLog;
@@ -64,6 +65,8 @@ final class ClusterMetadata implements AutoCloseable {
     /// @param peers the way to the quorum's other replicas
     /// @param onFailure told when the metadata directory is lost: the process must end
     /// @throws LogDirectoryException when another process has the directory
+    /// @throws dev.odradek.broker.storage.StorageException if this release cannot serve the node's
+    ///   directories
     static ClusterMetadata open(
             BrokerConfig config,
             NodeEnvironment environment,
@@ -90,6 +93,8 @@ final class ClusterMetadata implements AutoCloseable {
                             peers,
                             environment.random(),
                             onFailure);
+            boolean soleVoter = quorum.voters().isOnly(settings.core().local().key());
+            StorageCompatibility.check(config, store, soleVoter);
             var load = new QueueLoad(environment.clock());
             var metadata =
                     new ClusterMetadata(

@@ -23,6 +23,8 @@ import java.util.Set;
 final class LogSetup {
     private LogSetup() {}
 
+    /// Loads the logs, which are read-only until [LogDirectories#markInUse].
+    ///
     /// @param unusable log directories that cannot be used, with the reason
     static LogDirectories open(
             LiveConfig live,
@@ -34,7 +36,7 @@ final class LogSetup {
         change(producers, config);
         live.onChange(changed -> change(producers, changed));
         LogDirectories logs =
-                LogDirectories.open(
+                LogDirectories.load(
                         environment.clock(),
                         environment.tasks(),
                         environment.handles(),

@@ -63,6 +63,12 @@ public final class Main {
     /// A file on whose deletion the start script waits; see `bin/odradek-daemon.sh`.
     private static final String START_MARKER_PROPERTY = "odradek.start.marker";
 
+    /// Whether the shutdown hook is installed, which closes the logs when the process exits.
+    private static volatile boolean closesOnExit;
+
+    /// Whether the shutdown hook has begun.
+    private static volatile boolean stopping;
+
     private Main() {}
 
     /// @param args see [StartCommand#parse]
@@ -124,11 +130,11 @@ public final class Main {
             fail(e.line());
         } catch (StorageException e) {
             fail(e.line());
-        } catch (BindFailedException | LogDirectoryException | MetadataFileException e) {
+        } catch (BindFailedException
+                | LogDirectoryException
+                | MetadataFileException
+                | StartFailedException e) {
             fail(String.valueOf(e.getMessage()));
-        } catch (StartFailedException e) {
-            log.error(e.getMessage());
-            exitInGoodOrder();
         } catch (IOException e) {
             fail("The start failed: " + e);
         } catch (OutOfMemoryError e) {
@@ -169,6 +175,7 @@ public final class Main {
         config.startWarnings().forEach(log::warn);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
         releaseStartScript();
+        closesOnExit = true;
         await(server.start());
         log.info("Kafka Server started");
         log.info(
@@ -235,6 +242,7 @@ public final class Main {
     }
 
     private static void stop(Server server) {
+        stopping = true;
         try {
             log.info("Stopping");
             server.leave().join();
@@ -290,8 +298,16 @@ public final class Main {
     }
 
     private static void fail(String line, @Nullable Throwable bug) {
+        if (stopping) {
+            // A signal interrupted the start. Halting would cut the clean shutdown short.
+            log.debug(line, bug);
+            return;
+        }
         try {
             log.error(line, bug);
+            if (closesOnExit) {
+                exitInGoodOrder();
+            }
             NodeLog.close();
         } finally {
             Runtime.getRuntime().halt(1);

@@ -38,7 +38,8 @@ public final class StandaloneLog {
                                 PageCacheMark.mayHideRefused(environment.disk(), directory),
                                 false,
                                 environment.clock().wallMs(),
-                                () -> config.segments().randomJitterMs(environment.random())));
+                                () -> config.segments().randomJitterMs(environment.random()),
+                                () -> {}));
         recovered.segments().getLast().make();
         Uuid found = PartitionMetadata.read(environment.disk(), directory);
         if (found == null) {

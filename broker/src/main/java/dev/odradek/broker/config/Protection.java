@@ -3,8 +3,8 @@ package dev.odradek.broker.config;
 import java.util.Map;
 import java.util.Objects;
 
-/// Refuses what someone relies on for the safety of data or access and this broker does not do yet:
-/// to start without it would be worse than not to start.
+/// Refuses to start with a setting that is not implemented and must not be ignored. Tiered storage
+/// is the only such feature.
 final class Protection {
     private Protection() {}
 
@@ -21,8 +21,9 @@ final class Protection {
                         entry.getKey()
                                 + "="
                                 + shown
-                                + " protects data or access and is not built yet: remove it to"
-                                + " start without that protection");
+                                + ": tiered storage is not supported yet. Keep Apache Kafka on"
+                                + " brokers that host topics with remote.storage.enable=true, and"
+                                + " remove this setting only on other nodes");
             }
         }
         var _ = AuthorizerSettings.of(config);

@@ -308,12 +308,29 @@ final class ReplicaFetcher implements PausedPartitions.Fetcher {
             case OFFSET_OUT_OF_RANGE ->
                     // The leader's log does not hold the offset.
                     paused.askForBounds(partition);
+            case OFFSET_MOVED_TO_TIERED_STORAGE -> awaitLocalRecords(partition);
             default -> {
                 // Mostly one of the two does not know of a new leader yet.
                 log.debug("Broker {} answers {} for {}", leaderId, error, partition);
                 paused.pause(partition);
             }
         }
+    }
+
+    /// Keeps the replica out of the ISR. If it skipped the remote records and became the leader, it
+    /// would advance the log start offset, and the other brokers would delete those records.
+    private void awaitLocalRecords(FollowedPartition partition) {
+        if (!partition.hasFailed) {
+            log.error(
+                    "Cannot replicate {}: broker {} has offset {} only in remote storage, and tiered"
+                            + " storage is not supported yet. Reassign the replica to a broker that"
+                            + " runs Apache Kafka",
+                    partition,
+                    leaderId,
+                    partition.endOffset());
+        }
+        partition.hasFailed = true;
+        paused.pause(partition);
     }
 
     private void take(FollowedPartition partition, PartitionData data) {

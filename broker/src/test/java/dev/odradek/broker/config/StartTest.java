@@ -84,7 +84,7 @@ class StartTest {
         assertThatThrownBy(
                         () -> with(property.substring(0, equals), property.substring(equals + 1)))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("not built yet");
+                .hasMessageContaining("tiered storage is not supported yet. Keep Apache Kafka");
     }
 
     @Test

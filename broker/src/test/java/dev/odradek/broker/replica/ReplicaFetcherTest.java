@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.ReplicationThrottle;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.codec.Uuid;
@@ -108,6 +109,24 @@ class ReplicaFetcherTest {
         brokerEpoch = 102;
         cluster.tasks.runForMs(100);
         assertThat(leader.waiting()).isOne();
+    }
+
+    @Test
+    void doesNotSkipRecordsThatAreOnlyInRemoteStorage() {
+        var followed = new FollowedPartition(orders(0), orders(0).leadership().epoch());
+        fetcher.add(List.of(followed));
+        cluster.tasks.runDue();
+
+        answer(
+                0,
+                new PartitionData()
+                        .partitionIndex(0)
+                        .errorCode(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE.code()));
+        cluster.tasks.runForMs(2_000);
+
+        assertThat(followed.hasFailed).isTrue();
+        assertThat(followed.position().fetchOffset()).isZero();
+        assertThat(leader.named()).containsExactly(followed.key());
     }
 
     /// The leader fills its answer in the order of the request.

@@ -79,7 +79,8 @@ final class PlantedClusterFaults {
                             18,
                             "CRASH_TAKEN_FOR_A_CLEAN_STOP",
                             "KAFKA-10471: the mark of a clean stop outlives the next start",
-                            CodeEdit.dropCall("log.node.LogDirectory", "open", "delete")),
+                            CodeEdit.dropCall(
+                                    "log.node.LogDirectory", "deleteCleanMarker", "delete")),
                     PlantedFault.of(
                             25,
                             "END_OF_EPOCH_NOT_KNOWN",

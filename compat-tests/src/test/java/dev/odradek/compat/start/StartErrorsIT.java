@@ -94,8 +94,8 @@ class StartErrorsIT {
     @ValueSource(strings = {"remote.log.storage.system.enable=true"})
     void whatProtectsDataOrAccessIsRefusedWhileItIsNotBuilt(String setting) {
         assertThat(refusal("--override", setting))
-                .contains(setting + " protects data or access and is not built yet")
-                .contains("remove it to start without that protection");
+                .contains(setting + ": tiered storage is not supported yet")
+                .contains("Keep Apache Kafka on brokers that host topics with");
     }
 
     @Test

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The file `.kafka_cleanshutdown`: `{"version":0,"brokerEpoch":42}`. It is the last thing that a
-/// clean stop writes into a log directory and the first that a start deletes, before it loads
-/// anything, so that a crash while loading is not taken for a clean stop. Source: Kafka 4.3.1
+/// clean stop writes into a log directory. A start deletes it before the first write that a crash
+/// could leave incomplete, so a start that fails earlier leaves it in place. Source: Kafka 4.3.1
 /// CleanShutdownFileHandler.
 public final class CleanShutdownMarker {
     public static final String FILE_NAME = ".kafka_cleanshutdown";

@@ -164,25 +164,29 @@ public final class LogDirectories {
             RandomGenerator random,
             LogDirectorySettings settings,
             Function<String, LogConfig> topicConfigs) {
-        return open(
-                clock,
-                tasks,
-                handles,
-                random,
-                settings,
-                topicConfigs,
-                Map.of(),
-                Set.of(),
-                new Timer(clock));
+        LogDirectories directories =
+                load(
+                        clock,
+                        tasks,
+                        handles,
+                        random,
+                        settings,
+                        topicConfigs,
+                        Map.of(),
+                        Set.of(),
+                        new Timer(clock));
+        directories.markInUse();
+        return directories;
     }
 
-    /// As [#open(Clock, Tasks, HandleCache, RandomGenerator, LogDirectorySettings, Function)].
+    /// As [#open], but the logs are read-only until [#markInUse]. Until then the clean-shutdown
+    /// markers stay in place, however the process exits.
     ///
     /// @param known directories that are known to be unusable, with the reason; they are offline,
     ///   as others are that turn out so
     /// @param locked directories that this process has locked already, and unlocks itself
     /// @param flushes how long the device takes to have what was written
-    public static LogDirectories open(
+    public static LogDirectories load(
             Clock clock,
             Tasks tasks,
             HandleCache handles,
@@ -260,6 +264,16 @@ public final class LogDirectories {
                 .forEach(
                         reason -> log.error("Log directory offline, the others serve: {}", reason));
         return unusable;
+    }
+
+    /// Deletes the clean-shutdown markers, so that logs may be written, created and deleted. A
+    /// directory whose marker cannot be deleted goes offline. Later calls do nothing.
+    public void markInUse() {
+        for (LogDirectory directory : directories) {
+            if (directory.isMarkedClean() && directory.health().failure() == null) {
+                directory.markInUse();
+            }
+        }
     }
 
     /// From now on `told` hears of directories that fail, and at once of those that have.
@@ -620,15 +634,24 @@ public final class LogDirectories {
     }
 
     /// Stops cleanly: everything is flushed, and the mark of a clean stop is the last thing
-    /// written, in each directory whose logs all closed well.
+    /// written, in each directory whose logs all closed well. A directory that was never in use
+    /// keeps the marker that it has.
     ///
-    /// @param brokerEpoch for the mark; -1 when the broker never registered
+    /// @param brokerEpoch for the marker; -1 if the broker never registered, which keeps each
+    ///   directory's previous epoch
     public void close(long brokerEpoch) {
         if (!end()) {
             return;
         }
+        if (brokerEpoch >= 0) {
+            markInUse();
+        }
         Map<LogDirectory, CleanShutdown> clean = new LinkedHashMap<>();
         for (LogDirectory directory : placement.online()) {
+            if (directory.isMarkedClean()) {
+                allIn(directory).forEach(each -> each.upkeep().abandon());
+                continue;
+            }
             var stop =
                     new CleanShutdown(
                             environment.disk(),

@@ -52,6 +52,8 @@ final class LogDirectory {
     private final FileSystemFlush fileSystem;
     private volatile Truncations truncations = (_, _) -> {};
     private Map<TopicPartition, LogSummary> summaries;
+    // Whether the clean-shutdown marker of the previous process is still in place.
+    private volatile boolean markedClean;
     // What the checkpoint files hold, so that what did not change is not written again.
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> written =
             new EnumMap<>(OffsetCheckpoint.class);
@@ -72,6 +74,7 @@ final class LogDirectory {
         this.lock = lock;
         this.id = id;
         this.trust = trust;
+        this.markedClean = trust == Trust.CLEAN_STOP;
         this.mayHideRefused = mayHideRefused;
         this.brokerEpochAtStop = brokerEpochAtStop;
         this.health = health;
@@ -79,8 +82,8 @@ final class LogDirectory {
         this.summaries = summaries;
     }
 
-    /// Takes the directory for this process, checks whose it is, and removes the mark of a clean
-    /// stop.
+    /// Locks the directory for this process and checks that it belongs to this node. A
+    /// clean-shutdown marker stays until [#markInUse].
     ///
     /// @param locked whether this process has locked it already, and unlocks it itself
     /// @throws LogDirectoryException when it cannot be used
@@ -98,8 +101,9 @@ final class LogDirectory {
                             ? RegisteredEpoch.read(disk, path)
                             : CleanShutdownMarker.brokerEpoch(disk, path);
             Map<TopicPartition, LogSummary> summaries = LogManifest.read(disk, path);
-            LogManifest.delete(disk, path);
-            CleanShutdownMarker.delete(disk, path);
+            if (trust != Trust.CLEAN_STOP) {
+                LogManifest.delete(disk, path);
+            }
             return new LogDirectory(
                     disk,
                     path,
@@ -237,7 +241,37 @@ final class LogDirectory {
     /// All logs were opened: if this process dies, and the kernel does not, what it wrote is there.
     void markLoaded() {
         summaries = Map.of();
-        health.markPageCache(false);
+        if (!markedClean) {
+            health.markPageCache(false);
+        }
+    }
+
+    /// Whether the directory still has the clean-shutdown marker of the previous process.
+    boolean isMarkedClean() {
+        return markedClean;
+    }
+
+    /// Prepares the loaded directory for writing. It fails if its marker cannot be deleted.
+    synchronized void markInUse() {
+        if (!markedClean) {
+            return;
+        }
+        try {
+            deleteCleanMarker();
+            health.markPageCache(false);
+        } catch (IOException e) {
+            health.failed("deleting " + CleanShutdownMarker.FILE_NAME + ": " + e);
+        }
+    }
+
+    /// Deletes the clean-shutdown marker durably. Required before any write that a crash could
+    /// leave incomplete.
+    synchronized void deleteCleanMarker() throws IOException {
+        if (markedClean) {
+            LogManifest.delete(disk, path);
+            CleanShutdownMarker.delete(disk, path);
+            markedClean = false;
+        }
     }
 
     /// The epoch that the last process was registered under; empty when what it wrote may be lost.
@@ -318,6 +352,7 @@ final class LogDirectory {
 
     /// Notes the epoch under which this process is registered.
     void noteEpoch(long brokerEpoch) {
+        markInUse();
         try {
             RegisteredEpoch.write(disk, path, brokerEpoch);
         } catch (IOException e) {
@@ -327,9 +362,11 @@ final class LogDirectory {
 
     /// Leaves the mark of a clean stop; the last thing that is written.
     ///
+    /// @param brokerEpoch -1 if the broker never registered, which keeps the previous epoch
     /// @param logs what the logs hold
     void markClean(long brokerEpoch, Collection<LogSummary> logs) throws IOException {
-        LogManifest.writeWithMark(disk, path, brokerEpoch, logs);
+        long epoch = brokerEpoch >= 0 ? brokerEpoch : brokerEpochAtStop.orElse(-1);
+        LogManifest.writeWithMark(disk, path, epoch, logs);
     }
 
     /// What the last stop has left to say about a log; until [#markLoaded].

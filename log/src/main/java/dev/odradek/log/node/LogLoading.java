@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
 final class LogLoading {
     private static final Logger log = LoggerFactory.getLogger(LogLoading.class);
     private static final long PROGRESS_MS = 3_000;
-    private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
 
     private final LogEnvironment environment;
     private final LogDirectorySettings settings;
@@ -177,7 +176,7 @@ final class LogLoading {
             boolean known =
                     summary != null
                             && name.equals(PartitionDirectoryName.name(summary.partition()));
-            if (!known && (!disk.isDirectory(path) || name.equals(REMOTE_INDEX_CACHE))) {
+            if (!known && (!disk.isDirectory(path) || name.equals(TieredLog.INDEX_CACHE))) {
                 continue;
             }
             if (parsed == null) {
@@ -335,7 +334,8 @@ final class LogLoading {
                 // What the topic sets itself is not known yet.
                 config.compaction().enabled() || at.directory().wasCleaned(at.partition()),
                 environment.clock().wallMs(),
-                () -> config.segments().randomJitterMs(environment.random()));
+                () -> config.segments().randomJitterMs(environment.random()),
+                at.directory()::deleteCleanMarker);
     }
 
     /// @param topicId given to a log that has none; null for nothing

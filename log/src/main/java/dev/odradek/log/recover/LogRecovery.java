@@ -120,6 +120,7 @@ public final class LogRecovery {
         if (segments.isEmpty()) {
             endOffset = startOver(request.logStartOffset());
         } else if (endOffset < request.logStartOffset()) {
+            request.beforeRepair().onRepair();
             log.warn(
                     "{} ends at offset {}, before its start {}: its segments are deleted",
                     directory,
@@ -248,6 +249,7 @@ public final class LogRecovery {
     /// @param cuts whether the file is cut behind the last sound batch
     /// @return bytes behind the last sound batch
     private long scan(Segment segment, boolean cuts) throws IOException {
+        request.beforeRepair().onRepair();
         followTo(segment.baseOffset());
         producers.endOffset(segment.baseOffset());
         if (cuts) {

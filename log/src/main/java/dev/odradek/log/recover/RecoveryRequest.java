@@ -3,6 +3,7 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.log.producer.ProducerSettings;
 import dev.odradek.log.segment.SegmentConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
@@ -16,6 +17,7 @@ import java.util.function.LongSupplier;
 /// @param compacted whether offsets may be missing within the log
 /// @param nowMs wall clock
 /// @param rollJitterMs asked for each segment
+/// @param beforeRepair called before indexes are rebuilt or a segment is truncated
 public record RecoveryRequest(
         HandleCache handles,
         Path directory,
@@ -27,7 +29,14 @@ public record RecoveryRequest(
         boolean mayHideRefused,
         boolean compacted,
         long nowMs,
-        LongSupplier rollJitterMs) {
+        LongSupplier rollJitterMs,
+        RepairListener beforeRepair) {
+
+    /// Notified before a change that a crash could leave incomplete.
+    @FunctionalInterface
+    public interface RepairListener {
+        void onRepair() throws IOException;
+    }
 
     /// How the last process that had the directory left it.
     public enum Trust {

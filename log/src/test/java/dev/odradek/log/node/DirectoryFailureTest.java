@@ -265,7 +265,7 @@ final class DirectoryFailureTest {
     @Test
     void directoriesKnownToBeUnusableAreNotTouched() {
         LogDirectories directories =
-                LogDirectories.open(
+                LogDirectories.load(
                         clock,
                         tasks,
                         new HandleCache(disk.mount(), 100),

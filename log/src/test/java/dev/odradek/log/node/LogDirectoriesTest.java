@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
+import dev.odradek.base.measure.Timer;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.Batches;
+import dev.odradek.log.CleanedLog;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogSlice;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
+import dev.odradek.log.checkpoint.CleanShutdownMarker;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
@@ -25,7 +28,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +43,13 @@ final class LogDirectoriesTest {
     private final RealDisk disk = new RealDisk();
 
     private LogDirectories open(List<Path> paths) {
-        return LogDirectories.open(
+        LogDirectories directories = load(paths);
+        directories.markInUse();
+        return directories;
+    }
+
+    private LogDirectories load(List<Path> paths) {
+        return LogDirectories.load(
                 Clock.system(),
                 new ThreadTasks(
                         Clock.system(),
@@ -48,7 +59,10 @@ final class LogDirectoriesTest {
                 new HandleCache(disk, 100),
                 new Random(1),
                 LogDirectorySettings.defaults(paths, "cluster-a", 5),
-                _ -> LogConfig.defaults());
+                _ -> LogConfig.defaults(),
+                Map.of(),
+                Set.of(),
+                new Timer(Clock.system()));
     }
 
     private Path formatted(String name, String clusterId, int nodeId, Uuid id) throws IOException {
@@ -124,6 +138,71 @@ final class LogDirectoriesTest {
         assertThat(found).isNotNull();
         assertThat(found.topicId()).isEqualTo(TestNode.ORDERS_ID);
         again.close(13);
+    }
+
+    /// Returns a cleanly stopped directory with one record in `orders-0`.
+    private Path stoppedCleanly(long brokerEpoch) throws IOException {
+        Path directory = formatted("a", "cluster-a", 5, FIRST);
+        LogDirectories directories = open(List.of(directory));
+        CleanedLog.append(
+                directories.create(TestNode.ORDERS, TestNode.ORDERS_ID, LogConfig.defaults()),
+                Batches.batch().of("a"));
+        directories.close(brokerEpoch);
+        return directory;
+    }
+
+    @Test
+    void cleanMarkerStaysUntilTheDirectoryIsInUse() throws IOException {
+        Path directory = stoppedCleanly(12);
+
+        LogDirectories loaded = load(List.of(directory));
+        assertThat(CleanShutdownMarker.brokerEpoch(disk, directory)).hasValue(12);
+
+        loaded.markInUse();
+        assertThat(CleanShutdownMarker.exists(disk, directory)).isFalse();
+        loaded.abandon();
+    }
+
+    @Test
+    void cleanMarkerIsDeletedBeforeAnIndexIsRebuilt() throws IOException {
+        Path directory = stoppedCleanly(12);
+        Files.write(directory.resolve("orders-0/00000000000000000000.index"), new byte[3]);
+
+        LogDirectories loaded = load(List.of(directory));
+        assertThat(CleanShutdownMarker.exists(disk, directory)).isFalse();
+
+        loaded.close(-1);
+        assertThat(CleanShutdownMarker.brokerEpoch(disk, directory)).hasValue(12);
+    }
+
+    @Test
+    void registrationUpdatesTheEpochOfAnUnusedDirectory() throws IOException {
+        Path directory = stoppedCleanly(12);
+
+        load(List.of(directory)).close(13);
+
+        assertThat(CleanShutdownMarker.brokerEpoch(disk, directory)).hasValue(13);
+    }
+
+    @Test
+    void unregisteredBrokerKeepsTheEpochWhileAnotherDirectoryIsOffline() throws IOException {
+        Path directory = stoppedCleanly(12);
+        Path broken = Files.createFile(path.resolve("broken"));
+
+        open(List.of(directory, broken)).close(-1);
+
+        assertThat(CleanShutdownMarker.brokerEpoch(disk, directory)).hasValue(12);
+    }
+
+    @Test
+    void failedLoadKeepsTheCleanMarker() throws IOException {
+        Path a = stoppedCleanly(12);
+        Path b = formatted("b", "cluster-a", 5, SECOND);
+        Files.createDirectories(b.resolve("orders-0"));
+
+        assertThatThrownBy(() -> load(List.of(a, b))).isInstanceOf(LogDirectoryException.class);
+
+        assertThat(CleanShutdownMarker.brokerEpoch(disk, a)).hasValue(12);
     }
 
     @Test

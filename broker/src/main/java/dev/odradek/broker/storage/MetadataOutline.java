@@ -1,0 +1,83 @@
+package dev.odradek.broker.storage;
+
+import dev.odradek.broker.config.TopicSettings;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.raft.record.RecordSerde;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.raft.store.StoredRecords;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.ConfigRecord;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
+import dev.odradek.wire.metadata.RemoveTopicRecord;
+import dev.odradek.wire.metadata.TopicRecord;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// The feature levels and the tiered topics in a node's own copy of the metadata log. Much cheaper
+/// than an image, since most records are skipped after their header.
+final class MetadataOutline implements RecordSerde.Filter {
+    private final Map<String, Short> features = new LinkedHashMap<>();
+    private final Set<String> tieredTopics = new HashSet<>();
+    private final Map<Uuid, String> topicNames = new HashMap<>();
+    private final Set<Integer> parsedSchemas = new HashSet<>();
+
+    private MetadataOutline() {}
+
+    /// @throws dev.odradek.raft.store.MetadataFileException if a file is damaged, or has a record
+    ///   whose type or version is unknown
+    static MetadataOutline read(MetadataStore store) throws IOException {
+        var outline = new MetadataOutline();
+        StoredRecords.forEach(store, outline, outline::replay);
+        return outline;
+    }
+
+    /// Finalized levels by feature name; empty if the log has not been initialized.
+    Map<String, Short> features() {
+        return features;
+    }
+
+    /// Topics with `remote.storage.enable=true`.
+    Set<String> tieredTopics() {
+        return tieredTopics;
+    }
+
+    @Override
+    public boolean accepts(short type, short version) {
+        return switch (type) {
+            case FeatureLevelRecord.API_KEY,
+                    ConfigRecord.API_KEY,
+                    TopicRecord.API_KEY,
+                    RemoveTopicRecord.API_KEY ->
+                    true;
+            // One record of each type and version shows whether this release can parse them.
+            default -> parsedSchemas.add(type << Short.SIZE | version);
+        };
+    }
+
+    private void replay(VersionedRecord record) {
+        switch (record.message()) {
+            case FeatureLevelRecord r -> features.put(r.name(), r.featureLevel());
+            case TopicRecord r -> topicNames.put(r.topicId(), r.name());
+            case RemoveTopicRecord r -> tieredTopics.remove(topicNames.remove(r.topicId()));
+            case ConfigRecord r when isTieringSwitch(r) -> {
+                String value = r.value();
+                if (value != null && Boolean.parseBoolean(value.trim())) {
+                    tieredTopics.add(r.resourceName());
+                } else {
+                    tieredTopics.remove(r.resourceName());
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static boolean isTieringSwitch(ConfigRecord record) {
+        return record.name().equals(TopicSettings.REMOTE_STORAGE_ENABLE.name())
+                && ConfigResource.Type.of(record.resourceType()) == ConfigResource.Type.TOPIC;
+    }
+}
