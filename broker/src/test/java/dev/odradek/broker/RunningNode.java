@@ -118,7 +118,7 @@ final class RunningNode implements AutoCloseable {
         var clock = Clock.system();
         var opened =
                 EmbeddedNode.open(
-                        BrokerConfig.of(properties),
+                        config(),
                         clock,
                         new ThreadTasks(clock, (_, failure) -> bugs.add(failure)),
                         new RealDisk(),
@@ -127,6 +127,10 @@ final class RunningNode implements AutoCloseable {
                         bugs::add);
         server = opened;
         started = opened.start();
+    }
+
+    BrokerConfig config() {
+        return BrokerConfig.of(properties);
     }
 
     boolean isRunning() {
