@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.net.Peers;
+import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
@@ -37,6 +38,7 @@ import dev.odradek.broker.peer.PeerLogin;
 import dev.odradek.broker.plugin.ReportedNode;
 import dev.odradek.broker.request.AlterConfigsHandler;
 import dev.odradek.broker.request.ApiVersionsHandler;
+import dev.odradek.broker.request.BrokerConfigChangeHandler;
 import dev.odradek.broker.request.DelegationTokenHandler;
 import dev.odradek.broker.request.DescribeClusterHandler;
 import dev.odradek.broker.request.DescribeConfigsHandler;
@@ -108,6 +110,7 @@ final class Server {
     private final ControllerClient controllerClient;
     private final @Nullable BrokerServer broker;
     private final NodeConsole console;
+    private final WorkerPool configValidation;
     private final long startMs;
 
     /// Opens everything; nothing is served and nobody is told before [#start()].
@@ -169,10 +172,11 @@ final class Server {
                                                 config.metadataLogDir(), failure)));
         var live =
                 new LiveConfig(
-                        config.judgedBy(wanted -> {
-                            tls.check(wanted);
-                            environment.plugins().check(wanted);
-                        }));
+                        config.withProviders(System.getenv(), environment.plugins()::valueSource)
+                                .judgedBy(wanted -> {
+                                    tls.check(wanted);
+                                    environment.plugins().check(wanted);
+                                }));
         this.authorizer = new NodeAuthorizer(live, environment, metadata, network, clusterId);
         this.shared =
                 new SharedParts(
@@ -189,6 +193,7 @@ final class Server {
                         new NodeRegistrations(
                                 config, network, features, clusterId, environment.randomId()));
         followSettings();
+        this.configValidation = environment.tasks().pool("config-validation", 1);
         this.console = new NodeConsole(shared, logins, principals, tls, this::isServing);
         this.quotas =
                 new ClientQuotas(
@@ -286,10 +291,15 @@ final class Server {
         handlers.addAll(LateLoginHandler.all());
         handlers.addAll(authorizer.handlers());
         handlers.add(new DescribeConfigsHandler(live::current, cluster::image, loggers));
-        handlers.add(new AlterConfigsHandler(live::current, cluster::image, settled));
         handlers.add(
-                new IncrementalAlterConfigsHandler(
-                        live::current, cluster::image, loggers, settled));
+                new BrokerConfigChangeHandler<>(
+                        new AlterConfigsHandler(live::current, cluster::image, settled),
+                        configValidation));
+        handlers.add(
+                new BrokerConfigChangeHandler<>(
+                        new IncrementalAlterConfigsHandler(
+                                live::current, cluster::image, loggers, settled),
+                        configValidation));
         handlers.addAll(DelegationTokenHandler.all(settled));
         handlers.addAll(ControllerHandlers.of(handlers, settled, active));
         handlers.add(new DescribeUserScramCredentialsHandler(cluster::image));
@@ -464,6 +474,7 @@ final class Server {
         controllers.close();
         shared.network().close(NETWORK_GRACE_MS);
         console.close();
+        configValidation.close(WorkerPool.OTHERS_MS_MAX);
         authorizer.close();
         quotas.close();
         tls.close();

@@ -30,17 +30,21 @@ public final class BrokerConfig {
     private final ListenerPlan listeners;
     private final Consumer<BrokerConfig> judge;
     private final List<String> problems;
+    private final DynamicVariables variables;
 
     private BrokerConfig(
             Map<String, String> file,
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
             List<String> problems,
-            Consumer<BrokerConfig> judge) {
+            Consumer<BrokerConfig> judge,
+            DynamicVariables variables) {
+        this.variables = variables;
         this.file = file;
         this.clusterDefaults = Map.copyOf(clusterDefaults);
         this.ownOverrides = Map.copyOf(ownOverrides);
-        this.effective = layered(file, clusterDefaults, ownOverrides);
+        this.effective =
+                layered(file, variables.apply(clusterDefaults), variables.apply(ownOverrides));
         this.values = parsed(effective);
         this.voters = Voter.parseAll(get(QuorumSettings.CONTROLLER_QUORUM_VOTERS));
         this.listeners = ListenerPlan.of(this);
@@ -65,7 +69,13 @@ public final class BrokerConfig {
     /// @throws InvalidSettingException as [#of] does
     public static BrokerConfig ofTool(Map<String, String> properties) {
         var config =
-                new BrokerConfig(withNodeId(properties), Map.of(), Map.of(), List.of(), _ -> {});
+                new BrokerConfig(
+                        withNodeId(properties),
+                        Map.of(),
+                        Map.of(),
+                        List.of(),
+                        _ -> {},
+                        DynamicVariables.NONE);
         CrossChecks.check(config);
         GroupChecks.check(config);
         return config;
@@ -76,7 +86,28 @@ public final class BrokerConfig {
     ///
     /// @param asked throws an [InvalidSettingException] for settings that it cannot
     public BrokerConfig judgedBy(Consumer<BrokerConfig> asked) {
-        return new BrokerConfig(file, clusterDefaults, ownOverrides, problems, asked);
+        return new BrokerConfig(file, clusterDefaults, ownOverrides, problems, asked, variables);
+    }
+
+    /// The same settings, and those derived from them, with the means to resolve variables in
+    /// values that are set at run time. Call it before [#withDynamic].
+    ///
+    /// @param environment variables of the process, for the provider that reads them
+    /// @param plugins creates the config providers that are not built in
+    public BrokerConfig withProviders(
+            Map<String, String> environment, ValueSource.Factory plugins) {
+        return new BrokerConfig(
+                file,
+                clusterDefaults,
+                ownOverrides,
+                problems,
+                judge,
+                DynamicVariables.of(environment, plugins));
+    }
+
+    /// The values of the variables in [#clusterDefaults] and [#ownOverrides].
+    DynamicVariables variables() {
+        return variables;
     }
 
     /// Asks whether the running node can take over `wanted`.
@@ -88,26 +119,46 @@ public final class BrokerConfig {
 
     /// The same file with what the cluster's metadata stores at run time. Entries that are not to
     /// be changed at run time are left out, and so is what does not fit the rest; see
-    /// [DynamicRules] and [#problems].
+    /// [DynamicRules] and [#problems]. Variables are resolved again, which may block.
     ///
     /// @param clusterDefaults what is set for all brokers
     /// @param ownOverrides what is set for this one
     public BrokerConfig withDynamic(
             Map<String, String> clusterDefaults, Map<String, String> ownOverrides) {
         List<String> found = new ArrayList<>();
-        Map<String, String> forAll = DynamicRules.usable(clusterDefaults, false, found);
-        Map<String, String> forThis = DynamicRules.usable(ownOverrides, true, found);
+        DynamicVariables resolved =
+                variables.resolve(
+                        file,
+                        clusterDefaults,
+                        ownOverrides,
+                        (name, reason) -> found.add(DynamicVariables.failure(name, reason)));
+        return withDynamic(clusterDefaults, ownOverrides, resolved, found);
+    }
+
+    /// The same with variables that are already resolved.
+    ///
+    /// @param found receives the problems
+    BrokerConfig withDynamic(
+            Map<String, String> clusterDefaults,
+            Map<String, String> ownOverrides,
+            DynamicVariables resolved,
+            List<String> found) {
+        Map<String, String> forAll = DynamicRules.usable(clusterDefaults, false, resolved, found);
+        Map<String, String> forThis = DynamicRules.usable(ownOverrides, true, resolved, found);
         try {
-            return checkedWith(forAll, forThis, found);
+            return checkedWith(forAll, forThis, resolved, found);
         } catch (InvalidSettingException _) {
-            return fitting(forAll, forThis, found);
+            return fitting(forAll, forThis, resolved, found);
         }
     }
 
     /// What is set at run time without the entries that do not fit: one of them must not take the
     /// others with it, since without a retention that was set for all brokers records could go.
     private BrokerConfig fitting(
-            Map<String, String> forAll, Map<String, String> forThis, List<String> found) {
+            Map<String, String> forAll,
+            Map<String, String> forThis,
+            DynamicVariables resolved,
+            List<String> found) {
         record Entry(Map<String, String> layer, String name, String value) {}
         Map<String, String> fittingAll = new TreeMap<>();
         Map<String, String> fittingThis = new TreeMap<>();
@@ -123,32 +174,36 @@ public final class BrokerConfig {
                     left.removeIf(entry -> {
                         entry.layer().put(entry.name(), entry.value());
                         try {
-                            checkedWith(fittingAll, fittingThis);
+                            checkedWith(fittingAll, fittingThis, resolved);
                             return true;
                         } catch (InvalidSettingException e) {
                             entry.layer().remove(entry.name());
-                            misfits.add(entry.name() + " is ignored: " + e.line());
+                            misfits.add(entry.name() + " is ignored: " + resolved.redact(e.line()));
                             return false;
                         }
                     });
         }
         found.addAll(misfits);
-        return checkedWith(fittingAll, fittingThis, found);
+        return checkedWith(fittingAll, fittingThis, resolved, found);
     }
 
     /// The same file with these changes at run time, all of them.
     ///
     /// @throws InvalidSettingException when the values do not fit together
     BrokerConfig checkedWith(
-            Map<String, String> clusterDefaults, Map<String, String> ownOverrides) {
-        return checkedWith(clusterDefaults, ownOverrides, List.of());
+            Map<String, String> clusterDefaults,
+            Map<String, String> ownOverrides,
+            DynamicVariables resolved) {
+        return checkedWith(clusterDefaults, ownOverrides, resolved, List.of());
     }
 
     private BrokerConfig checkedWith(
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
+            DynamicVariables resolved,
             List<String> problems) {
-        var config = new BrokerConfig(file, clusterDefaults, ownOverrides, problems, judge);
+        var config =
+                new BrokerConfig(file, clusterDefaults, ownOverrides, problems, judge, resolved);
         CrossChecks.check(config);
         GroupChecks.check(config);
         return config;
@@ -305,12 +360,12 @@ public final class BrokerConfig {
         return file;
     }
 
-    /// Raw values set at run time for all brokers.
+    /// Raw values set at run time for all brokers, with their variables unresolved.
     public Map<String, String> clusterDefaults() {
         return clusterDefaults;
     }
 
-    /// Raw values set at run time for this broker.
+    /// Raw values set at run time for this broker, with their variables unresolved.
     public Map<String, String> ownOverrides() {
         return ownOverrides;
     }

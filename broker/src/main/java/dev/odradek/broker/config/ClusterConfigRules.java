@@ -76,7 +76,12 @@ public final class ClusterConfigRules implements ConfigRules {
         if (id < 0) {
             return ChangeOutcome.Refused.invalidRequest("Invalid negative broker ID.");
         }
-        return id == node.get().nodeId()
+        // Config providers may block, so they are never queried on the controller's thread.
+        BrokerConfig own = node.get();
+        boolean hasVariables =
+                DynamicVariables.occurIn(configs)
+                        || DynamicVariables.occurIn(own.clusterDefaults());
+        return id == own.nodeId() && !hasVariables
                 ? changes().validate(Scope.BROKER, name, configs, before)
                 : ConfigChanges.validateForAnyBroker(configs, before, true);
     }
@@ -150,10 +155,11 @@ public final class ClusterConfigRules implements ConfigRules {
         return List.of(
                 new NodeValues(
                         ConfigSource.DYNAMIC_BROKER,
-                        configs.of(ConfigResource.broker(config.nodeId()))),
+                        config.variables()
+                                .apply(configs.of(ConfigResource.broker(config.nodeId())))),
                 new NodeValues(
                         ConfigSource.DYNAMIC_DEFAULT_BROKER,
-                        configs.of(ConfigResource.ALL_BROKERS)),
+                        config.variables().apply(configs.of(ConfigResource.ALL_BROKERS))),
                 new NodeValues(ConfigSource.STATIC_BROKER, config.fileValues()));
     }
 

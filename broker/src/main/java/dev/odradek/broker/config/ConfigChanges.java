@@ -128,7 +128,7 @@ public final class ConfigChanges {
         Map<String, String> changed = new TreeMap<>(wanted);
         changed.entrySet().removeAll(existing.entrySet());
         try {
-            DynamicRules.check(changed, forOneBroker);
+            DynamicRules.check(changed, forOneBroker, null);
             return null;
         } catch (InvalidSettingException e) {
             return Refused.invalidRequest(e.line());
@@ -276,25 +276,56 @@ public final class ConfigChanges {
             Map<String, String> changed,
             Map<String, String> existing) {
         boolean forOneBroker = !resource.isEmpty();
+        DynamicVariables variables;
         try {
-            DynamicRules.check(changed, forOneBroker);
+            variables = resolve(forOneBroker, wanted, changed);
+            DynamicRules.check(changed, forOneBroker, variables);
+        } catch (InvalidSettingException e) {
+            return Refused.invalidRequest(e.line());
+        }
+        try {
             BrokerConfig now =
-                    forOneBroker
-                            ? broker.withDynamic(broker.clusterDefaults(), existing)
-                            : broker.withDynamic(existing, broker.ownOverrides());
+                    broker.withDynamic(
+                            forOneBroker ? broker.clusterDefaults() : existing,
+                            forOneBroker ? existing : broker.ownOverrides(),
+                            broker.variables(),
+                            new ArrayList<>());
             Map<String, String> forAll = now.clusterDefaults();
             Map<String, String> forThis = now.ownOverrides();
             BrokerConfig after =
                     forOneBroker
-                            ? broker.checkedWith(forAll, changed(forThis, wanted, changed))
-                            : broker.checkedWith(changed(forAll, wanted, changed), forThis);
+                            ? broker.checkedWith(
+                                    forAll, changed(forThis, wanted, changed), variables)
+                            : broker.checkedWith(
+                                    changed(forAll, wanted, changed), forThis, variables);
             Protection.check(after);
             RunningChecks.check(broker, after);
             broker.judge(after);
             return null;
         } catch (InvalidSettingException e) {
-            return Refused.invalidRequest(e.line());
+            return Refused.invalidRequest(variables.redact(e.line(), broker.variables()));
         }
+    }
+
+    /// Resolves the variables that the broker would have after a change.
+    ///
+    /// @throws InvalidSettingException if a provider fails because of the change. A provider that
+    ///   is merely unavailable does not block changes of other settings.
+    private DynamicVariables resolve(
+            boolean forOneBroker, Map<String, String> wanted, Map<String, String> changed) {
+        boolean changesProviders =
+                changed.keySet().stream().anyMatch(DynamicVariables::definesProviders);
+        return broker.variables()
+                .resolve(
+                        broker.fileValues(),
+                        forOneBroker ? broker.clusterDefaults() : wanted,
+                        forOneBroker ? wanted : broker.ownOverrides(),
+                        (name, reason) -> {
+                            if (changesProviders || changed.containsKey(name)) {
+                                throw new InvalidSettingException(
+                                        DynamicVariables.failure(name, reason));
+                            }
+                        });
     }
 
     /// What is used of the stored values, with a change made to it.

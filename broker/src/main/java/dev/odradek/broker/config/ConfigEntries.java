@@ -132,10 +132,21 @@ public final class ConfigEntries {
     }
 
     private static @Nullable String brokerValue(BrokerConfig config, String name) {
+        String stored =
+                config.ownOverrides().getOrDefault(name, config.clusterDefaults().get(name));
+        if (stored != null && DynamicVariables.occurIn(stored) && !isScalar(name)) {
+            // Text from a config provider may be a secret, whatever the setting.
+            return stored;
+        }
         Setting<?> setting = Settings.find(Scope.BROKER, name);
         return setting == null || setting.isInternal()
                 ? config.effective().get(name)
                 : shown(setting, config.get(setting));
+    }
+
+    private static boolean isScalar(String name) {
+        Setting<?> setting = DynamicRules.find(BrokerSynonyms.baseName(name));
+        return setting != null && setting.type().isScalar();
     }
 
     private static ConfigEntry brokerEntry(

@@ -49,7 +49,10 @@ final class DynamicRules {
     /// @param forOneBroker whether the map is one broker's own, rather than the cluster default
     /// @param problems gets a line for people about each entry that is not used as it says
     static Map<String, String> usable(
-            Map<String, String> stored, boolean forOneBroker, List<String> problems) {
+            Map<String, String> stored,
+            boolean forOneBroker,
+            DynamicVariables variables,
+            List<String> problems) {
         Map<String, String> kept = new TreeMap<>(stored);
         kept.keySet()
                 .removeIf(name ->
@@ -63,7 +66,7 @@ final class DynamicRules {
                 read.put(name, text);
                 return;
             }
-            StoredValue counted = StoredValue.of(setting, text);
+            StoredValue counted = StoredValue.of(setting, variables.apply(text), text);
             Object value = counted.value();
             String refusal = value == null ? null : RunningChecks.refusal(name, setting, value);
             if (refusal != null) {
@@ -82,23 +85,31 @@ final class DynamicRules {
 
     /// Checks a map that someone wants to store, as a whole.
     ///
+    /// @param variables null to leave values with variables to the broker that can resolve them
     /// @throws InvalidSettingException with one line about what may not be changed, or is no valid
     ///   value
-    static void check(Map<String, String> wanted, boolean forOneBroker) {
+    static void check(
+            Map<String, String> wanted,
+            boolean forOneBroker,
+            @Nullable DynamicVariables variables) {
         refuse(wanted, DynamicRules::isStatic, "Cannot update these configs dynamically: ");
         refuse(
                 wanted,
                 STORES::contains,
                 "These security configs can be dynamically updated only per-listener using the"
                         + " listener prefix: ");
-        wanted.forEach((name, value) -> {
+        wanted.forEach((name, text) -> {
             Setting<?> setting = dynamic(name);
-            Object parsed = setting == null ? null : setting.parse(value);
-            if (setting != null && parsed != null) {
-                String refusal = RunningChecks.refusal(name, setting, parsed);
-                if (refusal != null) {
-                    throw new InvalidSettingException(refusal);
-                }
+            if (setting == null || (variables == null && DynamicVariables.occurIn(text))) {
+                return;
+            }
+            Object value = setting.admitted(variables == null ? text : variables.apply(text));
+            String refusal =
+                    value == null
+                            ? setting.refusal(text)
+                            : RunningChecks.refusal(name, setting, value);
+            if (refusal != null) {
+                throw new InvalidSettingException(refusal);
             }
         });
         if (!forOneBroker) {

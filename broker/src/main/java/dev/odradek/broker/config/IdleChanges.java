@@ -25,7 +25,10 @@ final class IdleChanges {
                 config.listeners().bound().stream().anyMatch(each -> each.protocol().isTls());
         changes.forEach((name, value) -> {
             Setting<?> setting = DynamicRules.find(BrokerSynonyms.baseName(name));
-            if (setting == null || Objects.equals(setting.parse(value), inFile(config, setting))) {
+            if (setting == null
+                    || Objects.equals(
+                            setting.parse(config.variables().apply(value)),
+                            inFile(config, setting))) {
                 return;
             }
             String reason = reason(name, setting, speaksTls);

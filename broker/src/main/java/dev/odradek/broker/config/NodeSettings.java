@@ -79,10 +79,9 @@ public final class NodeSettings {
             TABLE.listOf("config.providers")
                     .distinct()
                     .clusterWide()
-                    .atStart()
                     .low()
                     .doc(
-                            "Names of the providers that fill in ${provider:path:key} in this file; each has config.providers.NAME.class.");
+                            "Names of the providers that fill in ${provider:path:key} in this file and in broker settings that are changed at run time; each has config.providers.NAME.class.");
 
     public static final Setting<Long> SERVER_MAX_STARTUP_TIME_MS =
             TABLE.longOf("server.max.startup.time.ms", Long.MAX_VALUE)

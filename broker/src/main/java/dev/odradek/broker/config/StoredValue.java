@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// @param problem a line for people when the value is not what the text says, else null
 record StoredValue(@Nullable Object value, @Nullable String problem) {
     static StoredValue of(Setting<?> setting, String text) {
+        return of(setting, text, text);
+    }
+
+    /// @param stored the text before its variables were resolved, which is what a problem quotes
+    static StoredValue of(Setting<?> setting, String text, String stored) {
         Object value = setting.admitted(text);
         if (value != null) {
             return new StoredValue(value, null);
@@ -18,7 +23,7 @@ record StoredValue(@Nullable Object value, @Nullable String problem) {
                 standIn == null
                         ? "; it is ignored until it is changed"
                         : "; until it is changed it counts as " + shown(standIn);
-        return new StoredValue(standIn, setting.refusal(text) + instead);
+        return new StoredValue(standIn, setting.refusal(stored) + instead);
     }
 
     private static String shown(Object value) {

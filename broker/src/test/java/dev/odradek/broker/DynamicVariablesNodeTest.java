@@ -1,0 +1,74 @@
+package dev.odradek.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Variables in the metadata log, on a whole node.
+class DynamicVariablesNodeTest {
+    @TempDir Path root;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", ""})
+    void resolvesAStoredVariableAtTheStart(String broker) throws Exception {
+        Path values = Files.writeString(root.resolve("values"), "size=2000\n");
+        try (var node = new RunningNode(root).format().start()) {
+            set(
+                    node,
+                    broker,
+                    Map.of(
+                            "config.providers", "file",
+                            "config.providers.file.class",
+                                    "org.apache.kafka.common.config.provider.FileConfigProvider",
+                            "message.max.bytes", "${file:" + values + ":size}"));
+            var topics = new CreateTopicsRequest().timeoutMs(10_000);
+            topics.topics()
+                    .add(
+                            new CreateTopicsRequest.CreatableTopic()
+                                    .name("t")
+                                    .numPartitions(1)
+                                    .replicationFactor((short) 1));
+            assertThat(node.ask(Apis.CREATE_TOPICS, 7, topics).topics().getFirst().errorCode())
+                    .isZero();
+            Files.writeString(values, "size=4000\n");
+
+            node.restart();
+
+            assertThat(produce(node, 3000)).isEqualTo(ErrorCode.NONE);
+            assertThat(produce(node, 5000)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+        }
+    }
+
+    private static void set(RunningNode node, String broker, Map<String, String> settings)
+            throws IOException {
+        var resource =
+                new AlterConfigsResource()
+                        .resourceType(ConfigResource.Type.BROKER.code())
+                        .resourceName(broker);
+        settings.forEach((name, value) ->
+                resource.configs().add(new AlterableConfig().name(name).value(value)));
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(resource);
+        var result = node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
+        assertThat(result.errorCode()).as("%s", result.errorMessage()).isZero();
+    }
+
+    private static ErrorCode produce(RunningNode node, int bytes) throws IOException {
+        return ErrorCode.of(
+                node.produce("t", 0, System.currentTimeMillis(), null, new byte[bytes])
+                        .errorCode());
+    }
+}
