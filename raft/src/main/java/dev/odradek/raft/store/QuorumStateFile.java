@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.StringTokenizer;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -54,15 +57,40 @@ public final class QuorumStateFile {
         }
         String text = new String(disk.read(path), StandardCharsets.UTF_8);
         try {
-            return parse(text);
+            ElectionState state = matchOwnFormat(text);
+            return state == null ? state(Json.object(text)) : state;
         } catch (IllegalArgumentException e) {
             throw new MetadataFileException(
                     path, "is no quorum state: " + e.getMessage(), REMEDY, e);
         }
     }
 
-    private static ElectionState parse(String text) {
-        Map<String, Object> fields = Json.object(text);
+    /// The state for which [#format] returns exactly this text, or null if there is none. This
+    /// keeps a restart from loading the JSON parser.
+    static @Nullable ElectionState matchOwnFormat(String text) {
+        var voters = new ArrayList<Object>();
+        var fields = new HashMap<String, Object>(Map.of("currentVoters", voters));
+        var words = new StringTokenizer(text, "{}[],:\"");
+        try {
+            while (words.hasMoreTokens()) {
+                String name = words.nextToken();
+                switch (name) {
+                    case "leaderId", "leaderEpoch", "votedId", "data_version" ->
+                            fields.put(name, Long.valueOf(words.nextToken()));
+                    case "votedDirectoryId" -> fields.put(name, words.nextToken());
+                    case "voterId" -> voters.add(Map.of(name, Long.valueOf(words.nextToken())));
+                    default -> {}
+                }
+            }
+            ElectionState state = state(fields);
+            short kraftVersion = (short) integer(fields, "data_version");
+            return format(state, kraftVersion).equals(text) ? state : null;
+        } catch (IllegalArgumentException | NoSuchElementException _) {
+            return null; // the JSON parser reports what is wrong
+        }
+    }
+
+    private static ElectionState state(Map<String, Object> fields) {
         long version = integer(fields, "data_version");
         if (version != 0 && version != 1) {
             throw new IllegalArgumentException("data_version " + version + ", known are 0 and 1");
