@@ -326,6 +326,8 @@ record ArchitectureRules(String root) {
                         // tell what finds them, and which tests there are
                         .and(not(exactly("sim.PlantedTable")))
                         .and(not(exactly("sim.UnitTests")))
+                        // the JDK's HTTPS client takes its TLS settings as a socket factory
+                        .and(not(exactly("broker.security.tls.ClientSockets")))
                         .should()
                         .dependOnClassesThat(reaches)
                         .because("files are reached through dev.odradek.base.disk.Disk"),

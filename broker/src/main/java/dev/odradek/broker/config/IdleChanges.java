@@ -55,7 +55,7 @@ final class IdleChanges {
                             : null;
             case FOR_TLS_LISTENERS ->
                     speaksTls && !DynamicRules.STORES.contains(setting.name()) ? AT_START : null;
-            case ACTED_ON_BY_CONTROLLERS, PROTECTS, FOR_SECURE_LISTENERS -> null;
+            case ACTED_ON_BY_CONTROLLERS, PROTECTS -> null;
         };
     }
 
@@ -63,6 +63,7 @@ final class IdleChanges {
     static boolean isOutOfPlace(String name, Setting<?> setting) {
         return BrokerSynonyms.isForOneListener(name)
                 && !RunningChecks.CONNECTIONS.contains(setting)
+                && !setting.equals(SecuritySettings.PRINCIPAL_BUILDER_CLASS)
                 && (setting.standing() == Standing.ACTED_ON
                         || setting.standing() == Standing.ACTED_ON_AT_START);
     }

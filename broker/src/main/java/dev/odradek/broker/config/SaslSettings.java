@@ -100,27 +100,27 @@ public final class SaslSettings {
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_FACTOR =
             TABLE.doubleOf("sasl.login.refresh.window.factor", 0.8)
                     .perBroker()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("Share of a credential's life after which it is renewed.");
 
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_JITTER =
             TABLE.doubleOf("sasl.login.refresh.window.jitter", 0.05)
                     .perBroker()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("Share by which that moment is varied at random.");
 
     public static final Setting<Short> SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS =
             TABLE.shortOf("sasl.login.refresh.min.period.seconds", 60)
                     .in(Unit.SECONDS)
                     .perBroker()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("Least life of a credential before it is renewed.");
 
     public static final Setting<Short> SASL_LOGIN_REFRESH_BUFFER_SECONDS =
             TABLE.shortOf("sasl.login.refresh.buffer.seconds", 300)
                     .in(Unit.SECONDS)
                     .perBroker()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("Time before expiry that a renewal leaves.");
 
     public static final Setting<@Nullable Integer> SASL_LOGIN_CONNECT_TIMEOUT_MS =
@@ -141,14 +141,14 @@ public final class SaslSettings {
             TABLE.longOf("sasl.login.retry.backoff.ms", 100)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("First pause before a login is tried again.");
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MAX_MS =
             TABLE.longOf("sasl.login.retry.backoff.max.ms", 10_000)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .forSecureListeners()
+                    .forSaslListeners()
                     .doc("Longest pause before a login is tried again.");
 
     public static final Setting<String> SASL_OAUTHBEARER_SCOPE_CLAIM_NAME =

@@ -17,6 +17,7 @@ public final class SecuritySettings {
                             "principal.builder.class",
                             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
                     .perBroker()
+                    .atStart()
                     .doc("Class that names the principal behind a connection.");
 
     public static final Setting<@Nullable String> SECURITY_PROVIDERS =

@@ -126,11 +126,6 @@ final class SettingDraft<T extends @Nullable Object> {
         return this;
     }
 
-    SettingDraft<T> forSecureListeners() {
-        standing = Standing.FOR_SECURE_LISTENERS;
-        return this;
-    }
-
     SettingDraft<T> internal() {
         internal = true;
         return this;

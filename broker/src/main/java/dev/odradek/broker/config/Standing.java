@@ -19,8 +19,5 @@ public enum Standing {
     FOR_SASL_LISTENERS,
     /// Listeners that speak TLS do what it says; others have no use for it. Where the key store and
     /// the trust store are can be changed at run time, for each listener.
-    FOR_TLS_LISTENERS,
-    /// Only mechanisms and tokens that are not built yet have a use for it. Nobody can use them, so
-    /// it does nothing, as it does nothing in Kafka where no listener asks for them.
-    FOR_SECURE_LISTENERS
+    FOR_TLS_LISTENERS
 }

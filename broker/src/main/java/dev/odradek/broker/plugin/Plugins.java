@@ -108,6 +108,11 @@ public final class Plugins implements AutoCloseable {
             public ClientMechanism client(String listener, String mechanism) {
                 return loaded(mechanism).client(listener, mechanism);
             }
+
+            @Override
+            public void login(String listener, String mechanism) {
+                loaded(mechanism).login(listener, mechanism);
+            }
         };
     }
 

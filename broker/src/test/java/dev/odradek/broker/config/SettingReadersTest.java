@@ -14,12 +14,15 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.junit.jupiter.api.Test;
 
 /// What the table says of each setting, that it is acted upon or not yet, against the code that
@@ -43,6 +46,10 @@ class SettingReadersTest {
                     Standing.ACTED_ON_BY_CONTROLLERS,
                     Standing.FOR_SASL_LISTENERS,
                     Standing.FOR_TLS_LISTENERS);
+
+    private static final Pattern SECURITY =
+            Pattern.compile(
+                    "sasl|ssl|security|delegation|principal|auth|password|secret|policy\\.class|early\\.start");
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
@@ -126,6 +133,27 @@ class SettingReadersTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    /// A warning is not enough for these: a node that starts must do what they say.
+    @Test
+    void everySecuritySettingOfKafkaIsReadOrRejected() {
+        List<String> names =
+                AbstractKafkaConfig.CONFIG_DEF.names().stream()
+                        .filter(SECURITY.asPredicate())
+                        .toList();
+
+        assertThat(names)
+                .contains("sasl.login.refresh.buffer.seconds", "security.providers")
+                .allSatisfy(name -> {
+                    Setting<?> setting = Settings.find(Scope.BROKER, name);
+                    assertThat(
+                                    setting != null
+                                            && (setting.standing() == Standing.PROTECTS
+                                                    || !actors(setting).isEmpty()))
+                            .as("%s is read, or stops the start", name)
+                            .isTrue();
+                });
     }
 
     /// A value that is read into a record whose component nobody asks for has no effect either.

@@ -79,10 +79,7 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
         return build(
                 connection.toString(),
                 new SaslAuthenticationContext(
-                        login == null
-                                ? new FinishedLogin(
-                                        mechanism, principal.name(), principal.isByToken())
-                                : login,
+                        SaslServers.of(mechanism, login, principal),
                         protocol,
                         connection.clientAddress(),
                         connection.listener(),

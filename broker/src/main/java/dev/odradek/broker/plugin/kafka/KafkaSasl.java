@@ -38,16 +38,16 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
         this.config = config;
     }
 
-    private SaslParts parts(String listener, String mechanism, boolean serves) {
+    private SaslParts parts(String listener, String mechanism, SaslParts.Role role) {
         SaslParts parts =
-                Plugin.amongItsClasses(() -> SaslParts.of(config, listener, mechanism, serves));
+                Plugin.amongItsClasses(() -> SaslParts.of(config, listener, mechanism, role));
         open.add(parts);
         return parts;
     }
 
     @Override
     public ServerMechanism server(String listener, String mechanism) {
-        SaslParts parts = parts(listener, mechanism, true);
+        SaslParts parts = parts(listener, mechanism, SaslParts.Role.SERVER);
         String host = host(listener);
         return new ServerMechanism() {
             @Override
@@ -167,8 +167,13 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
 
     @Override
     public ClientMechanism client(String listener, String mechanism) {
-        SaslParts parts = parts(listener, mechanism, false);
+        SaslParts parts = parts(listener, mechanism, SaslParts.Role.CLIENT);
         return host -> new OwnLogin(parts, host);
+    }
+
+    @Override
+    public void login(String listener, String mechanism) {
+        var _ = parts(listener, mechanism, SaslParts.Role.LOGIN_ONLY);
     }
 
     /// One login of this node at another.

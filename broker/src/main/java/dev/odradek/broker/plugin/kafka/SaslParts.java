@@ -2,10 +2,12 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.InvalidSettingException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
+import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ListenerName;
@@ -16,10 +18,15 @@ import org.apache.kafka.common.security.authenticator.LoginManager;
 import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
 import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
 import org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler;
+import org.apache.kafka.common.security.kerberos.KerberosClientCallbackHandler;
 import org.apache.kafka.common.security.kerberos.KerberosLogin;
+import org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
+import org.jspecify.annotations.Nullable;
 
 /// What Kafka's own classes make of the settings for one mechanism of a listener: the login of this
 /// node, which also registers the mechanism, and a callback handler. Source: Kafka 4.3.1
@@ -33,17 +40,31 @@ record SaslParts(
     private static final String GSSAPI = "GSSAPI";
     private static final String OAUTHBEARER = "OAUTHBEARER";
     private static final String PLAIN = "PLAIN";
+    private static final String SERVER_HANDLER = "sasl.server.callback.handler.class";
+
+    enum Role {
+        SERVER,
+        CLIENT,
+        /// A listener with a built-in server, of which only the JAAS login is custom.
+        LOGIN_ONLY
+    }
 
     /// Called among the user's classes.
     ///
     /// @throws InvalidSettingException with the first thing that failed
-    static SaslParts of(BrokerConfig config, String listener, String mechanism, boolean serves) {
+    static SaslParts of(BrokerConfig config, String listener, String mechanism, Role role) {
         String step = "its settings";
         LoginManager login = null;
         try {
             Map<String, Object> configs = ListenerConfigs.of(config, listener);
             JaasContext jaas =
                     JaasContext.loadServerContext(new ListenerName(listener), mechanism, configs);
+            if (mechanism.equals(OAUTHBEARER)) {
+                dropOAuthPrefix(configs);
+                if (role == Role.CLIENT) {
+                    chooseOAuthLogin(configs, jaas);
+                }
+            }
             step = "the login of " + jaas.name();
             login =
                     LoginManager.acquireLoginManager(
@@ -56,7 +77,7 @@ record SaslParts(
                             },
                             configs);
             step = "its callback handler";
-            AuthenticateCallbackHandler handler = handler(configs, mechanism, serves);
+            AuthenticateCallbackHandler handler = handler(configs, mechanism, role == Role.SERVER);
             step = handler.getClass().getName() + ".configure()";
             handler.configure(configs, mechanism, jaas.configurationEntries());
             return new SaslParts(mechanism, configs, login, handler);
@@ -81,29 +102,85 @@ record SaslParts(
         }
     }
 
+    /// Kafka's classes look for these settings only without the mechanism's prefix, and would
+    /// silently skip a validator that is configured with it.
+    private static void dropOAuthPrefix(Map<String, Object> configs) {
+        for (String setting :
+                List.of(
+                        SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
+                        SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS,
+                        SaslConfigs.SASL_LOGIN_REFRESH_WINDOW_FACTOR,
+                        SaslConfigs.SASL_LOGIN_REFRESH_WINDOW_JITTER,
+                        SaslConfigs.SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS,
+                        SaslConfigs.SASL_LOGIN_REFRESH_BUFFER_SECONDS)) {
+            configs.put(setting, value(configs, OAUTHBEARER, setting));
+        }
+    }
+
+    /// Has Kafka's classes use the login settings that the built-in OAUTHBEARER would use: those
+    /// without the mechanism's prefix, and a retriever or a token endpoint without a handler.
+    private static void chooseOAuthLogin(Map<String, Object> configs, JaasContext jaas) {
+        String prefix = ListenerName.saslMechanismPrefix(OAUTHBEARER);
+        String handler = SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
+        for (String setting : List.of(SaslConfigs.SASL_LOGIN_CLASS, handler)) {
+            configs.putIfAbsent(prefix + setting, configs.get(setting));
+        }
+        boolean hasSource =
+                value(configs, OAUTHBEARER, SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL) != null
+                        || configs.get(SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS)
+                                != DefaultJwtRetriever.class;
+        List<AppConfigurationEntry> entries = jaas.configurationEntries();
+        boolean isUnsecured =
+                entries.stream()
+                        .flatMap(entry -> entry.getOptions().keySet().stream())
+                        .anyMatch(option -> option.startsWith("unsecuredLogin"));
+        if (hasSource && !isUnsecured && entries.size() == 1) {
+            configs.putIfAbsent(prefix + handler, OAuthBearerLoginCallbackHandler.class);
+        }
+    }
+
+    private static @Nullable Object value(
+            Map<String, Object> configs, String mechanism, String setting) {
+        Object own = configs.get(ListenerName.saslMechanismPrefix(mechanism) + setting);
+        return own == null ? configs.get(setting) : own;
+    }
+
     private static AuthenticateCallbackHandler handler(
             Map<String, Object> configs, String mechanism, boolean serves)
             throws ReflectiveOperationException {
-        String setting =
-                serves
-                        ? ListenerName.saslMechanismPrefix(mechanism)
-                                + "sasl.server.callback.handler.class"
-                        : SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS;
-        Object own = configs.get(setting);
-        Class<?> type = own instanceof Class<?> found ? found : standard(mechanism, serves);
+        Object named;
+        if (!serves) {
+            named = value(configs, mechanism, SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS);
+        } else if (mechanism.equals(OAUTHBEARER)) {
+            named = value(configs, mechanism, SERVER_HANDLER);
+        } else {
+            named = configs.get(ListenerName.saslMechanismPrefix(mechanism) + SERVER_HANDLER);
+        }
+        Class<?> type =
+                named instanceof Class<?> found
+                        ? found
+                        : serves ? serverHandler(mechanism) : clientHandler(mechanism);
         return type.asSubclass(AuthenticateCallbackHandler.class).getConstructor().newInstance();
     }
 
-    private static Class<?> standard(String mechanism, boolean serves) {
+    private static Class<?> serverHandler(String mechanism) {
         return switch (mechanism) {
-            case PLAIN ->
-                    serves ? PlainServerCallbackHandler.class : SaslClientCallbackHandler.class;
-            case OAUTHBEARER ->
-                    // Clients' tokens are checked by the node unless the settings name a handler.
-                    serves
-                            ? SaslServerCallbackHandler.class
-                            : OAuthBearerSaslClientCallbackHandler.class;
-            default -> serves ? SaslServerCallbackHandler.class : SaslClientCallbackHandler.class;
+            case PLAIN -> PlainServerCallbackHandler.class;
+            // Unlike Kafka's default, which accepts unsigned tokens.
+            case OAUTHBEARER -> OAuthBearerValidatorCallbackHandler.class;
+            case "SCRAM-SHA-256", "SCRAM-SHA-512" ->
+                    throw new IllegalArgumentException(
+                            "a SASL server from security.providers cannot read the cluster's SCRAM credentials, and needs "
+                                    + SERVER_HANDLER);
+            default -> SaslServerCallbackHandler.class;
+        };
+    }
+
+    private static Class<?> clientHandler(String mechanism) {
+        return switch (mechanism) {
+            case GSSAPI -> KerberosClientCallbackHandler.class;
+            case OAUTHBEARER -> OAuthBearerSaslClientCallbackHandler.class;
+            default -> SaslClientCallbackHandler.class;
         };
     }
 

@@ -6,8 +6,9 @@ import dev.odradek.broker.security.Pem;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /// The private key that signs assertions. Its file may change at any time.
@@ -17,16 +18,14 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
 
     /// The values of `sasl.oauthbearer.assertion.algorithm`. Source: RFC 7518 section 3.1.
     enum Algorithm {
-        RS256("SHA256withRSA", "an RSA key"),
-        ES256("SHA256withECDSAinP1363Format", "an EC key on the curve P-256");
+        RS256("an RSA key"),
+        ES256("an EC key on the curve P-256");
 
         private static final int CURVE_BITS = 256;
 
-        private final String signature;
         private final String key;
 
-        Algorithm(String signature, String key) {
-            this.signature = signature;
+        Algorithm(String key) {
             this.key = key;
         }
 
@@ -40,8 +39,10 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
         }
     }
 
-    /// @throws IOException when the file has no key that fits, with the reason for people
-    byte[] sign(byte[] content) throws IOException {
+    /// Signs a header and claims, both in JSON, and returns the compact serialization.
+    ///
+    /// @throws IOException if the file has no key for the algorithm
+    String sign(String header, String claims) throws IOException {
         try {
             PrivateKey key =
                     Pem.privateKey(
@@ -59,11 +60,14 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
                                 + " needs "
                                 + algorithm.key);
             }
-            Signature signature = Signature.getInstance(algorithm.signature);
-            signature.initSign(key);
-            signature.update(content);
-            return signature.sign();
-        } catch (GeneralSecurityException e) {
+            var assertion = new JsonWebSignature();
+            assertion.getHeaders().setFullHeaderAsJsonString(header);
+            assertion.setPayload(claims);
+            assertion.setKey(key);
+            // As in Kafka, the provider decides whether an RSA key is long enough.
+            assertion.setDoKeyValidation(false);
+            return assertion.getCompactSerialization();
+        } catch (GeneralSecurityException | JoseException e) {
             throw file.refusal(String.valueOf(e.getMessage()));
         }
     }

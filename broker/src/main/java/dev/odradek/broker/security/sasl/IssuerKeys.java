@@ -6,23 +6,35 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.InvalidSettingException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.security.Key;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.VerificationJwkSelector;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwx.JsonWebStructure;
+import org.jose4j.keys.resolvers.VerificationKeyResolver;
+import org.jose4j.lang.JoseException;
+import org.jose4j.lang.UnresolvableKeyException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keys of an issuer as they were read last: from a URL every so often, from a file whenever it
-/// has changed. While they cannot be read, the old ones hold. Source: Kafka 4.3.1
-/// RefreshingHttpsJwks, JwksFileVerificationKeyResolver.
+/// Selects the key that verifies a token from the issuer's JSON Web Key Set. A set at a URL is
+/// refreshed periodically, and a file is read for each token. If that fails, the previous keys stay
+/// in use. Source: RFC 7517; Kafka 4.3.1 RefreshingHttpsJwks, JwksFileVerificationKeyResolver.
 ///
-/// Threads: [#current] and [#lookAgain] are called by any but an event loop; the keys are read on
-/// the queue, but for those of files.
-final class IssuerKeys {
+/// Threads: any except event loops. Refreshes from a URL run on the queue.
+final class IssuerKeys implements VerificationKeyResolver {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
     private static final FailureLog failures = new FailureLog(log);
 
-    /// Tokens with unknown keys, which anybody can write, have the keys read again no more often.
+    /// Shortest interval between refreshes that unknown keys trigger: any client can name one.
     private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int FIRST_READ_ATTEMPTS = 4;
 
     private final OAuthResource source;
     private final TaskQueue queue;
@@ -32,7 +44,7 @@ final class IssuerKeys {
     private final AtomicLong nextLookNanos;
     private volatile Read last;
 
-    private record Read(JwkSet keys, String text) {}
+    private record Read(List<JsonWebKey> keys, String text) {}
 
     /// Reads the keys for the first time.
     ///
@@ -54,7 +66,7 @@ final class IssuerKeys {
         this.pause = pause;
         this.nextLookNanos = new AtomicLong(clock.nanoTime());
         try {
-            this.last = read();
+            this.last = firstRead();
         } catch (IOException | IllegalArgumentException e) {
             throw new InvalidSettingException(
                     "The keys that verify tokens cannot be read from "
@@ -67,12 +79,33 @@ final class IssuerKeys {
         }
     }
 
-    JwkSet current() {
+    @Override
+    public Key resolveKey(JsonWebSignature token, List<JsonWebStructure> enclosing)
+            throws UnresolvableKeyException {
+        JsonWebKey key;
+        try {
+            key =
+                    new VerificationJwkSelector()
+                            .selectWithVerifySignatureDisambiguate(token, current());
+        } catch (JoseException e) {
+            throw new UnresolvableKeyException(e.getMessage(), e);
+        }
+        if (key == null) {
+            lookAgain();
+            throw new UnresolvableKeyException(
+                    "the issuer has no signing key with id %s for algorithm %s"
+                            .formatted(
+                                    token.getKeyIdHeaderValue(), token.getAlgorithmHeaderValue()));
+        }
+        return key.getKey();
+    }
+
+    private List<JsonWebKey> current() {
         if (source.isFile()) {
             try {
                 String text = source.get();
                 if (!text.equals(last.text())) {
-                    last = new Read(JwkSet.parse(text), text);
+                    last = parse(text);
                 }
             } catch (IOException | IllegalArgumentException e) {
                 failed(e);
@@ -81,8 +114,8 @@ final class IssuerKeys {
         return last.keys();
     }
 
-    /// A token has a key that is not among these: there may be new ones.
-    void lookAgain() {
+    /// Refreshes the keys early, because the issuer may have rotated them.
+    private void lookAgain() {
         long now = clock.nanoTime();
         long next = nextLookNanos.get();
         if (!source.isFile()
@@ -110,16 +143,35 @@ final class IssuerKeys {
         queue.schedule(waitMs, this::refresh);
     }
 
+    /// Repeats a request that fails quickly, since a failure here stops the node.
+    private Read firstRead() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read();
+            } catch (IOException e) {
+                if (attempt == FIRST_READ_ATTEMPTS || e instanceof SocketTimeoutException) {
+                    throw e;
+                }
+                log.debug("Reading the JWKS from {} failed, retrying", source, e);
+            }
+        }
+    }
+
     private Read read() throws IOException {
-        String text = source.get();
-        return new Read(JwkSet.parse(text), text);
+        return parse(source.get());
+    }
+
+    /// Skips keys that cannot be parsed, as RFC 7517 section 5 recommends.
+    private static Read parse(String text) throws IOException {
+        try {
+            return new Read(List.copyOf(new JsonWebKeySet(text).getJsonWebKeys()), text);
+        } catch (JoseException | ClassCastException _) {
+            // The parser's message may quote secret keys.
+            throw new IOException("it is not a JSON Web Key Set");
+        }
     }
 
     private void failed(Exception e) {
-        failures.say(
-                "The keys that verify tokens could not be read from "
-                        + source
-                        + "; the old ones hold",
-                e);
+        failures.say("Reading the JWKS from " + source + " failed, keeping the previous keys", e);
     }
 }

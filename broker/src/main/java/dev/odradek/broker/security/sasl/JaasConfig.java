@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class JaasConfig {
     private static final String FILE_PROPERTY = "java.security.auth.login.config";
     private static final String FILE_ENTRY = "KafkaServer";
+    private static final String ALLOWED_PROPERTY = "org.apache.kafka.allowed.login.modules";
+    private static final String DISALLOWED_PROPERTY = "org.apache.kafka.disallowed.login.modules";
+    private static final String DISALLOWED_DEFAULT =
+            "com.sun.security.auth.module.JndiLoginModule,com.sun.security.auth.module.LdapLoginModule";
     private static final Set<String> FLAGS =
             Set.of("REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL");
 
@@ -80,7 +85,35 @@ final class JaasConfig {
         if (next(tokens) != null) {
             throw wrong(setting, "has more than one login module");
         }
-        return new JaasEntry(JaasEntry.Module.of(module, setting), options);
+        return new JaasEntry(allowedModule(module, setting), options);
+    }
+
+    /// Applies the system properties that restrict login modules. The allow list takes precedence.
+    ///
+    /// @param where the module is named, for the error message
+    private static JaasEntry.Module allowedModule(String className, String where) {
+        String allowed = System.getProperty(ALLOWED_PROPERTY);
+        boolean isAllowed =
+                allowed == null
+                        ? !lists(
+                                System.getProperty(DISALLOWED_PROPERTY, DISALLOWED_DEFAULT),
+                                className)
+                        : lists(allowed, className);
+        if (!isAllowed) {
+            throw new InvalidSettingException(
+                    "%s names the login module %s, which is not allowed: change the system property %s"
+                            .formatted(
+                                    where,
+                                    className,
+                                    allowed == null ? DISALLOWED_PROPERTY : ALLOWED_PROPERTY));
+        }
+        return JaasEntry.Module.of(className);
+    }
+
+    private static boolean lists(String commaSeparated, String className) {
+        return Stream.of(commaSeparated.split(","))
+                .map(String::trim)
+                .anyMatch(className.trim()::equals);
     }
 
     /// The next word or quoted text; null when something else comes, or the end.
@@ -108,21 +141,19 @@ final class JaasConfig {
 
     private static List<JaasEntry> fromFile(String listener, String setting) {
         String file = System.getProperty(FILE_PROPERTY);
-        AppConfigurationEntry[] found = null;
-        if (file != null) {
-            try {
-                Configuration all = Configuration.getConfiguration();
-                found = all.getAppConfigurationEntry(listener + "." + FILE_ENTRY);
-                found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
-            } catch (SecurityException e) {
-                throw new InvalidSettingException(
-                        "The system property "
-                                + FILE_PROPERTY
-                                + "="
-                                + file
-                                + " names no JAAS configuration: "
-                                + e.getMessage());
-            }
+        AppConfigurationEntry[] found;
+        try {
+            Configuration all = Configuration.getConfiguration();
+            found = all.getAppConfigurationEntry(listener + "." + FILE_ENTRY);
+            found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
+        } catch (SecurityException e) {
+            throw new InvalidSettingException(
+                    "The system property "
+                            + FILE_PROPERTY
+                            + "="
+                            + file
+                            + " names no JAAS configuration: "
+                            + e.getMessage());
         }
         if (found == null) {
             throw new InvalidSettingException(
@@ -144,7 +175,9 @@ final class JaasConfig {
             Map<String, String> options = new HashMap<>();
             entry.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
             entries.add(
-                    new JaasEntry(JaasEntry.Module.of(entry.getLoginModuleName(), file), options));
+                    new JaasEntry(
+                            allowedModule(entry.getLoginModuleName(), "The JAAS configuration"),
+                            options));
         }
         return entries;
     }

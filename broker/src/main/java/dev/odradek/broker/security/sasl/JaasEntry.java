@@ -1,10 +1,8 @@
 package dev.odradek.broker.security.sasl;
 
-import dev.odradek.broker.config.InvalidSettingException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a JAAS configuration says for one login module. Names of Kafka's modules only tell which of
@@ -20,35 +18,19 @@ record JaasEntry(Module module, Map<String, String> options) {
         /// Any other class; it is loaded where a mechanism needs it.
         OF_USER("");
 
-        /// How the names of Kafka's own classes begin.
-        static final String KAFKAS = "org.apache.kafka.common.security.";
-
         private final String className;
 
         Module(String className) {
             this.className = className;
         }
 
-        /// @param where the name is written, for people
-        /// @throws InvalidSettingException when it would be one of Kafka's, and is none of these
-        static Module of(String className, String where) {
+        static Module of(String className) {
             for (Module module : values()) {
                 if (module.className.equals(className)) {
                     return module;
                 }
             }
-            if (!className.startsWith(KAFKAS)) {
-                return OF_USER;
-            }
-            throw new InvalidSettingException(
-                    where
-                            + " names the login module "
-                            + className
-                            + "; it must be a class of your own, or one of "
-                            + Arrays.stream(values())
-                                    .filter(module -> module != OF_USER)
-                                    .map(module -> module.className)
-                                    .collect(Collectors.joining(", ")));
+            return OF_USER;
         }
     }
 
@@ -65,6 +47,14 @@ record JaasEntry(Module module, Map<String, String> options) {
             }
         }
         return null;
+    }
+
+    /// The options whose names have a prefix, with the first value of each among some entries.
+    static Map<String, String> options(List<JaasEntry> entries, String prefix) {
+        Map<String, String> options = new TreeMap<>();
+        entries.reversed().forEach(entry -> options.putAll(entry.options));
+        options.keySet().removeIf(name -> !name.startsWith(prefix));
+        return options;
     }
 
     /// Without the values, which are secrets.

@@ -1,38 +1,43 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.json.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.jose4j.base64url.Base64Url;
+import org.jose4j.jwx.CompactSerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A token in its compact form, `header.claims.signature`, each part in base64url. That it can be
-/// read proves nothing. Source: RFC 7515, RFC 7519.
-///
-/// @param signed the bytes that the signature covers
-@SuppressWarnings("ArrayRecordComponent") // read, never compared
-record Jwt(
-        Map<String, Object> header, Map<String, Object> claims, byte[] signed, byte[] signature) {
+/// The unverified content of a token in compact serialization. Source: RFC 7515, RFC 7519.
+record Jwt(Map<String, Object> header, Map<String, Object> claims, boolean hasSignature) {
+    /// The characters of a bearer token. Source: RFC 6750 section 2.1.
+    private static final Pattern CHARACTERS = Pattern.compile("[-._~+/=a-zA-Z0-9]*");
 
-    /// @throws IllegalArgumentException when the text is no token
+    private static final int PARTS = 3;
+
+    /// @throws IllegalArgumentException if the text is not a token, or exceeds the limits of [Json]
     static Jwt parse(String text) {
-        String[] parts = text.split("\\.", -1);
-        if (parts.length != 3) {
+        if (!CHARACTERS.matcher(text).matches()) {
+            throw new IllegalArgumentException("it contains characters that are not base64url");
+        }
+        String[] parts = CompactSerializer.deserialize(text);
+        if (parts.length != PARTS) {
             throw new IllegalArgumentException("it has " + parts.length + " parts instead of 3");
         }
         return new Jwt(
-                Json.object(new String(decoded(parts[0]), StandardCharsets.UTF_8)),
-                Json.object(new String(decoded(parts[1]), StandardCharsets.UTF_8)),
-                text.substring(0, text.lastIndexOf('.')).getBytes(StandardCharsets.US_ASCII),
-                decoded(parts[2]));
+                Json.object(Base64Url.decodeToUtf8String(parts[0])),
+                Json.object(Base64Url.decodeToUtf8String(parts[1])),
+                !parts[2].isEmpty());
     }
 
-    static byte[] decoded(String part) {
-        return Base64.getUrlDecoder().decode(part);
-    }
-
-    /// A field of the header that is a string; null for any other.
-    @Nullable String headerText(String name) {
-        return header.get(name) instanceof String text ? text : null;
+    /// A NumericDate claim in milliseconds since the epoch, or null if it is absent.
+    ///
+    /// @throws IllegalArgumentException if the claim is not a number
+    @Nullable Long timeMs(String claim) {
+        return switch (claims.get(claim)) {
+            case null -> null;
+            case Number seconds -> Math.round(seconds.doubleValue() * 1000);
+            default ->
+                    throw new IllegalArgumentException("its claim " + claim + " is not a number");
+        };
     }
 }

@@ -4,20 +4,16 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.HashMap;
+import java.util.Map;
+import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// OAUTHBEARER: the client shows a token that somebody else issued. Source: RFC 7628; Kafka 4.3.1
-/// OAuthBearerSaslServer, whose answers clients see.
-///
-/// @param keys whoever has signed with one of these is the issuer; null to believe every token, as
-///   Kafka's handler for unsecured tokens does
-record OAuthServer(@Nullable IssuerKeys keys, JwtRules rules, Clock clock)
-        implements ServerMechanism {
+/// The server side of OAUTHBEARER. Source: RFC 7628; Kafka 4.3.1 OAuthBearerSaslServer, whose error
+/// messages clients see.
+record OAuthServer(TokenValidator validator, Clock clock) implements ServerMechanism {
     private static final String SEPARATOR = "\u0001";
     private static final String BEARER = "auth=bearer ";
-    private static final String NO_TOKEN = "{\"status\":\"invalid_token\"}";
 
     @Override
     public ServerExchange begin() {
@@ -29,89 +25,67 @@ record OAuthServer(@Nullable IssuerKeys keys, JwtRules rules, Clock clock)
         return true;
     }
 
-    /// `n,[a=<user>],^Aauth=Bearer <token>^A[<extension>=<value>^A]*^A`; after a failure the client
-    /// hears its reason, and answers with `^A` alone.
+    /// The client sends `n,[a=<user>],^Aauth=Bearer <token>^A[<extension>=<value>^A]*^A`. If the
+    /// token is rejected, it receives the error as a challenge and acknowledges it with `^A`.
     private final class Exchange implements ServerExchange {
-        private @Nullable String failure;
+        private @Nullable Refused failure;
+        private @Nullable SaslServer completed;
 
         @Override
         public Verdict next(byte[] message) {
-            String text = new String(message, StandardCharsets.UTF_8);
             if (failure != null) {
-                return new Refused(NO_TOKEN, failure);
+                return failure;
             }
+            String text = new String(message, StandardCharsets.UTF_8);
             String[] parts = text.split(SEPARATOR, -1);
             String[] header = parts[0].split(",", -1);
             String token = null;
-            for (String part : parts) {
-                if (part.toLowerCase(Locale.ROOT).startsWith(BEARER)) {
-                    token = part.substring(BEARER.length()).trim();
+            Map<String, Object> extensions = new HashMap<>();
+            for (int i = 1; i < parts.length; i++) {
+                String[] pair = parts[i].split("=", 2);
+                if (parts[i].regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+                    token = parts[i].substring(BEARER.length()).trim();
+                } else if (pair.length == 2 && OAuthExtensions.isValid(pair[0], pair[1])) {
+                    extensions.put(pair[0], pair[1]);
                 }
             }
             if (token == null
                     || header.length != 3
                     || !header[0].equals("n")
                     || !text.endsWith(SEPARATOR + SEPARATOR)) {
-                return new Refused(null, "the first message is none of OAUTHBEARER");
+                return new Refused(null, "invalid OAUTHBEARER client first message");
             }
-            return judge(token, header[1]);
+            try {
+                return accept(validator.validate(token, clock.wallMs()), header[1], extensions);
+            } catch (InvalidTokenException e) {
+                failure =
+                        new Refused(e.response(), LogText.line("invalid token: " + e.getMessage()));
+                return new Challenge(e.response().getBytes(StandardCharsets.UTF_8));
+            }
         }
 
-        private Verdict judge(String text, String authorization) {
-            Jwt token;
-            String complaint;
-            try {
-                token = Jwt.parse(text);
-                complaint = signature(token);
-                if (complaint == null) {
-                    complaint =
-                            rules.complaint(
-                                    token.claims(),
-                                    TimeUnit.MILLISECONDS.toSeconds(clock.wallMs()));
-                }
-            } catch (IllegalArgumentException e) {
-                return failed("the token cannot be read: " + e.getMessage());
-            }
-            if (complaint != null) {
-                return failed("the token is refused: " + complaint);
-            }
-            String name = rules.subject(token.claims());
+        private Verdict accept(
+                BearerToken token, String authorization, Map<String, Object> properties) {
+            String name = token.subject();
             if (!authorization.isEmpty() && !authorization.equals("a=" + name)) {
-                String told =
+                String error =
                         "Authentication failed: Client requested an authorization id (%s) that is different from the token's principal name (%s)"
                                 .formatted(authorization.replaceFirst("^a=", ""), name);
-                return new Refused(told, told);
+                return new Refused(error, LogText.line(error));
             }
-            Long expires = JwtRules.seconds(token.claims(), "exp");
-            return new Accepted(
-                    new byte[0],
-                    new Principal("User", name),
-                    expires == null ? Accepted.NEVER : TimeUnit.SECONDS.toMillis(expires));
+            properties.put(CompletedSaslServer.TOKEN, token);
+            completed = new CompletedSaslServer(OAuthSetup.MECHANISM, name, properties);
+            return new Accepted(new byte[0], new Principal("User", name), token.expiresMs());
         }
 
-        private Verdict failed(String reason) {
-            failure = LogText.line(reason);
-            return new Challenge(NO_TOKEN.getBytes(StandardCharsets.UTF_8));
+        @Override
+        public @Nullable SaslServer login() {
+            return completed;
         }
-    }
 
-    private @Nullable String signature(Jwt token) {
-        if (keys == null) {
-            return "none".equals(token.headerText("alg")) && token.signature().length == 0
-                    ? null
-                    : "it is signed, and the handler for unsecured tokens takes no others";
+        @Override
+        public void dispose() {
+            completed = null;
         }
-        return switch (keys.current().judge(token)) {
-            case GENUINE -> null;
-            case FORGED -> "its signature is wrong";
-            case UNKNOWN_KEY -> {
-                keys.lookAgain();
-                yield "its key "
-                        + token.headerText("kid")
-                        + " with algorithm "
-                        + token.headerText("alg")
-                        + " is not among the issuer's";
-            }
-        };
     }
 }

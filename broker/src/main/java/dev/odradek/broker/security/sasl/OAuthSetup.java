@@ -8,49 +8,49 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.config.SaslSettings;
 import dev.odradek.broker.config.Setting;
-import java.util.Collection;
+import dev.odradek.broker.security.tls.ClientSockets;
+import java.net.URI;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// OAUTHBEARER by the settings of one listener. The names of Kafka's own classes in them choose
-/// among what is built here.
+/// Sets up the built-in OAUTHBEARER from the settings of one listener. [SaslPlugs] has made sure
+/// that they name no custom class.
 ///
-/// @param queue reads the issuer's keys anew
-record OAuthSetup(BrokerConfig config, String listener, Disk disk, Clock clock, TaskQueue queue) {
+/// @param entries the listener's JAAS configuration
+/// @param queue refreshes the issuer's keys and the node's token
+record OAuthSetup(
+        BrokerConfig config,
+        String listener,
+        List<JaasEntry> entries,
+        Disk disk,
+        Clock clock,
+        TaskQueue queue) {
     static final String MECHANISM = "OAUTHBEARER";
 
-    private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
-    private static final String UNSECURED =
-            KAFKAS + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
-    private static final Set<String> SIGNED =
-            Set.of(
-                    KAFKAS + "OAuthBearerValidatorCallbackHandler",
-                    KAFKAS + "secured.OAuthBearerValidatorCallbackHandler");
-    private static final Set<String> LOGINS =
-            Set.of(
-                    KAFKAS + "OAuthBearerLoginCallbackHandler",
-                    KAFKAS + "secured.OAuthBearerLoginCallbackHandler");
-    private static final Set<String> VALIDATORS =
-            Set.of(KAFKAS + "DefaultJwtValidator", KAFKAS + "BrokerJwtValidator");
+    /// Prefix of the JAAS options from which Kafka's default login handler builds a token.
+    static final String UNSECURED_LOGIN_OPTIONS = "unsecuredLogin";
 
-    /// How clients log in. Unlike Kafka, a listener that does not say how tokens are checked does
-    /// not take tokens that anybody can write.
+    private static final int TIMEOUT_MS_DEFAULT = 10_000;
+
+    /// Keeps a backoff of 0 from flooding a provider that is down: retries never stop.
+    private static final long BACKOFF_MAX_MS_MIN = 100;
+
+    /// The server side. Unlike Kafka, a listener accepts unsigned tokens only if it names the
+    /// handler for them.
     ///
-    /// @throws InvalidSettingException when tokens could not be checked as the settings say
+    /// @throws InvalidSettingException if tokens cannot be validated as the settings say
     ServerMechanism server() {
         String handler = get(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS);
-        if (UNSECURED.equals(handler)) {
-            return new OAuthServer(
-                    null, new JwtRules(null, Set.of(), skewSeconds(), "sub", "scope"), clock);
+        if (KafkaClasses.UNSECURED_VALIDATOR_HANDLER.equals(handler)) {
+            return new OAuthServer(UnsecuredTokenValidator.of(entries, listener), clock);
         }
         Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
-        requireKnown(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS, handler, SIGNED);
-        requireKnown(
-                SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
-                get(SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS),
-                VALIDATORS);
         String url = get(urlSetting);
         if (url == null) {
             throw new InvalidSettingException(
@@ -58,92 +58,113 @@ record OAuthSetup(BrokerConfig config, String listener, Disk disk, Clock clock, 
                             + urlSetting
                             + " for listener "
                             + listener
-                            + ": without the issuer's keys anybody could write a token; to allow"
+                            + ": without the issuer's keys any client could forge a token; to allow"
                             + " that, set "
                             + SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS
                             + "="
-                            + UNSECURED);
+                            + KafkaClasses.UNSECURED_VALIDATOR_HANDLER);
         }
-        return new OAuthServer(
+        if (handler == null) {
+            rejectUnsecuredValidation();
+        }
+        String issuer = get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_ISSUER);
+        var keys =
                 new IssuerKeys(
                         resource(urlSetting.name(), url),
                         queue,
                         clock,
                         get(SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS),
-                        new GrowingPause(
-                                get(SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS),
-                                get(
-                                        SaslSettings
-                                                .SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS))),
-                new JwtRules(
-                        get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_ISSUER),
-                        Set.copyOf(get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_AUDIENCE)),
-                        skewSeconds(),
+                        backoff(
+                                SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS,
+                                SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS));
+        return new OAuthServer(
+                new SignedTokenValidator(
+                        keys,
+                        issuer == null || issuer.isBlank() ? null : issuer,
+                        get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_AUDIENCE),
+                        get(SaslSettings.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS),
                         get(SaslSettings.SASL_OAUTHBEARER_SUB_CLAIM_NAME),
                         get(SaslSettings.SASL_OAUTHBEARER_SCOPE_CLAIM_NAME)),
                 clock);
     }
 
-    /// How this node logs in at others.
-    ///
-    /// @param random for ids that nobody can guess
-    /// @throws InvalidSettingException when the settings do not say where a token comes from
-    ClientMechanism client(List<JaasEntry> entries, RandomGenerator random) {
-        requireKnown(
-                SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
-                get(SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS),
-                LOGINS);
-        return new OAuthClient(new TokenSetup(this, entries, random).source(), clock);
-    }
-
-    /// To leave out whom the users trust as their provider would be to trust more than they do.
-    ///
-    /// @throws InvalidSettingException when an option is about the connection to the provider
-    static void refuseTls(List<JaasEntry> entries, String listener) {
-        for (JaasEntry entry : entries) {
-            for (String option : entry.options().keySet()) {
-                if (option.startsWith("ssl.")) {
-                    throw new InvalidSettingException(
-                            "Option "
-                                    + option
-                                    + " of the JAAS entry for OAUTHBEARER at listener "
-                                    + listener
-                                    + " is not built yet: the provider's certificate is checked"
-                                    + " with the trust store of the JVM, which"
-                                    + " -Djavax.net.ssl.trustStore in KAFKA_OPTS can name");
-                }
-            }
+    /// Without a handler, the issuer's keys and settings for unverified tokens contradict each
+    /// other, and one of them would have to be ignored.
+    private void rejectUnsecuredValidation() {
+        Set<String> conflicts = new TreeSet<>(JaasEntry.options(entries, "").keySet());
+        conflicts.retainAll(UnsecuredTokenValidator.OPTIONS);
+        Setting<String> validator = SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
+        if (get(validator).equals(KafkaClasses.CLIENT_VALIDATOR)) {
+            conflicts.add(validator + "=" + KafkaClasses.CLIENT_VALIDATOR);
+        }
+        if (!conflicts.isEmpty()) {
+            throw new InvalidSettingException(
+                    "Listener %s has both %s and settings for unverified tokens (%s): remove them, or choose with %s"
+                            .formatted(
+                                    listener,
+                                    SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
+                                    String.join(", ", conflicts),
+                                    SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
         }
     }
 
-    private long skewSeconds() {
-        return get(SaslSettings.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS);
+    /// The client side.
+    ///
+    /// @param random cryptographically secure
+    /// @throws InvalidSettingException if the settings do not say where a token comes from
+    ClientMechanism client(RandomGenerator random) {
+        var token =
+                new RefreshingToken(
+                        new TokenSetup(this, entries, random).source(),
+                        new RefreshSchedule(
+                                get(SaslSettings.SASL_LOGIN_REFRESH_WINDOW_FACTOR),
+                                get(SaslSettings.SASL_LOGIN_REFRESH_WINDOW_JITTER),
+                                get(SaslSettings.SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS) * 1000L,
+                                get(SaslSettings.SASL_LOGIN_REFRESH_BUFFER_SECONDS) * 1000L),
+                        backoff(
+                                SaslSettings.SASL_LOGIN_RETRY_BACKOFF_MS,
+                                SaslSettings.SASL_LOGIN_RETRY_BACKOFF_MAX_MS),
+                        queue,
+                        clock,
+                        random);
+        return new OAuthClient(token, OAuthExtensions.of(entries, listener));
     }
 
-    OAuthResource resource(String setting, String url) {
-        return OAuthResource.of(
-                setting,
+    private GrowingPause backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
+        return new GrowingPause(
+                Math.max(get(initialMs), 1), Math.max(get(maxMs), BACKOFF_MAX_MS_MIN));
+    }
+
+    /// @param setting that has the URL, for error messages
+    OAuthResource resource(String setting, String text) {
+        URI url = OAuthResource.allowedUrl(setting, text);
+        return new OAuthResource(
                 url,
                 disk,
-                get(SaslSettings.SASL_LOGIN_CONNECT_TIMEOUT_MS),
-                get(SaslSettings.SASL_LOGIN_READ_TIMEOUT_MS));
+                new OAuthHttpClient(
+                        timeoutMs(SaslSettings.SASL_LOGIN_CONNECT_TIMEOUT_MS),
+                        timeoutMs(SaslSettings.SASL_LOGIN_READ_TIMEOUT_MS),
+                        "https".equalsIgnoreCase(url.getScheme()) ? tls() : null));
     }
 
-    static void requireKnown(
-            Setting<?> setting, @Nullable String className, Collection<String> known) {
-        if (className != null && !known.contains(className)) {
+    private int timeoutMs(Setting<@Nullable Integer> setting) {
+        return Objects.requireNonNullElse(get(setting), TIMEOUT_MS_DEFAULT);
+    }
+
+    /// TLS by the `ssl.*` options of the JAAS entry, or null if it has none.
+    private @Nullable SSLSocketFactory tls() {
+        Map<String, String> options = JaasEntry.options(entries, "ssl.");
+        try {
+            return options.isEmpty()
+                    ? null
+                    : ClientSockets.of(config, listener, options, disk, clock.wallMs());
+        } catch (InvalidSettingException e) {
             throw new InvalidSettingException(
-                    "Invalid value "
-                            + className
-                            + " for configuration "
-                            + setting
-                            + ": it decides who comes in, and classes of your own are not loaded"
-                            + " yet; allowed are "
-                            + String.join(", ", known));
+                    "Invalid JAAS option for the connection to the OAuth provider: " + e.line());
         }
     }
 
-    /// The value for the mechanism, else for the listener, else for all.
+    /// The value for the mechanism, else for the listener, else for the node.
     <T extends @Nullable Object> T get(Setting<T> setting) {
         var own = config.getForMechanism(listener, MECHANISM, setting);
         return own == null ? config.getForListener(listener, setting) : own;

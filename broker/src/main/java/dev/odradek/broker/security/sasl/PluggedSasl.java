@@ -8,4 +8,7 @@ public interface PluggedSasl {
 
     /// How this node logs in at the listener of that name on other nodes.
     ClientMechanism client(String listener, String mechanism);
+
+    /// Runs the JAAS login of a listener whose clients a built-in mechanism authenticates.
+    void login(String listener, String mechanism);
 }

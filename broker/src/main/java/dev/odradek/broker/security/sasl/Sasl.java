@@ -25,9 +25,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The logins of a node as its settings want them.
 public final class Sasl implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Sasl.class);
+
     /// For what the node does itself, which takes a processor, and waits for nobody.
     private static final int WORKERS = 2;
 
@@ -49,7 +53,6 @@ public final class Sasl implements AutoCloseable {
     private final WorkerPool ownLogins;
     private final TaskQueue keyReader;
     private final GssapiSetup gssapi;
-    private final SaslPlugs plugs;
     private final PluggedSasl plugged;
     private final Function<String, @Nullable PrincipalBuilder> builders;
 
@@ -68,7 +71,6 @@ public final class Sasl implements AutoCloseable {
             PluggedSasl plugged,
             Function<String, @Nullable PrincipalBuilder> builders) {
         this.config = config;
-        this.plugs = new SaslPlugs(config);
         this.plugged = plugged;
         this.builders = builders;
         this.disk = disk;
@@ -91,6 +93,7 @@ public final class Sasl implements AutoCloseable {
     public Authenticator.Factory listener(String listener) {
         Map<String, SaslListener.Offer> offers = new HashMap<>();
         for (String mechanism : mechanisms(listener)) {
+            SaslWarnings.of(plugs(listener, mechanism)).forEach(log::warn);
             Long ownMs =
                     config.getForMechanism(
                             listener, mechanism, NetworkSettings.CONNECTIONS_MAX_REAUTH_MS);
@@ -122,7 +125,7 @@ public final class Sasl implements AutoCloseable {
     /// Classes of the users' have threads of their own at each listener: one that waits must not
     /// keep out the clients of others, nor the other brokers.
     private WorkerPool workers(String listener, String mechanism) {
-        return plugs.serves(listener, mechanism) || builders.apply(listener) != null
+        return plugs(listener, mechanism).serves() || builders.apply(listener) != null
                 ? workersOfUsers(listener)
                 : workers;
     }
@@ -178,15 +181,19 @@ public final class Sasl implements AutoCloseable {
         return config.getForListener(listener, SaslSettings.SASL_ENABLED_MECHANISMS);
     }
 
-    private OAuthSetup oauth(String listener) {
-        return new OAuthSetup(config, listener, disk, clock, keyReader);
+    private SaslPlugs plugs(String listener, String mechanism) {
+        return new SaslPlugs(config, listener, mechanism);
+    }
+
+    private OAuthSetup oauth(String listener, List<JaasEntry> entries) {
+        return new OAuthSetup(config, listener, entries, disk, clock, keyReader);
     }
 
     private ServerMechanism named(String listener, String mechanism) {
         KerberosRules rules =
                 mechanism.equals(GssapiSetup.MECHANISM) ? gssapi.rules(listener) : null;
         ServerMechanism server =
-                plugs.serves(listener, mechanism)
+                plugs(listener, mechanism).serves()
                         ? plugged.server(listener, mechanism)
                         : server(listener, mechanism);
         PrincipalBuilder builder = builders.apply(listener);
@@ -197,10 +204,12 @@ public final class Sasl implements AutoCloseable {
     }
 
     private ServerMechanism server(String listener, String mechanism) {
+        if (plugs(listener, mechanism).hasCustomLogin()) {
+            plugged.login(listener, mechanism);
+        }
         List<JaasEntry> entries = JaasConfig.entries(config, listener, mechanism);
         if (mechanism.equals(OAuthSetup.MECHANISM)) {
-            OAuthSetup.refuseTls(entries, listener);
-            return oauth(listener).server();
+            return oauth(listener, entries).server();
         }
         ScramMechanism scram = ScramMechanism.of(mechanism);
         if (scram != null) {
@@ -217,7 +226,7 @@ public final class Sasl implements AutoCloseable {
         if (mechanism.equals(GssapiSetup.MECHANISM)) {
             return gssapi.server(listener, entries);
         }
-        throw notBuilt(listener, mechanism);
+        throw new IllegalStateException(mechanism + " is not built in");
     }
 
     private ScramServer.Tokens tokens(ScramMechanism mechanism) {
@@ -228,7 +237,7 @@ public final class Sasl implements AutoCloseable {
     }
 
     private PeerLogin login(String listener, String mechanism) {
-        if (plugs.connects(listener, mechanism)) {
+        if (plugs(listener, mechanism).connects()) {
             return new NodeLogin(
                     mechanism,
                     plugged.client(listener, mechanism),
@@ -236,8 +245,7 @@ public final class Sasl implements AutoCloseable {
         }
         List<JaasEntry> entries = JaasConfig.entries(config, listener, mechanism);
         if (mechanism.equals(OAuthSetup.MECHANISM)) {
-            OAuthSetup.refuseTls(entries, listener);
-            return new NodeLogin(mechanism, oauth(listener).client(entries, random), ownLogins);
+            return new NodeLogin(mechanism, oauth(listener, entries).client(random), ownLogins);
         }
         String purpose = "the login at other nodes by " + mechanism + " at listener " + listener;
         ScramMechanism scram = ScramMechanism.of(mechanism);
@@ -254,17 +262,6 @@ public final class Sasl implements AutoCloseable {
         if (mechanism.equals(GssapiSetup.MECHANISM)) {
             return new NodeLogin(mechanism, gssapi.client(listener, entries), ownLogins);
         }
-        throw notBuilt(listener, mechanism);
-    }
-
-    private static InvalidSettingException notBuilt(String listener, String mechanism) {
-        return new InvalidSettingException(
-                "The SASL mechanism "
-                        + mechanism
-                        + " of listener "
-                        + listener
-                        + " is not built yet: only PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI and"
-                        + " OAUTHBEARER are, see "
-                        + SaslSettings.SASL_ENABLED_MECHANISMS);
+        throw new IllegalStateException(mechanism + " is not built in");
     }
 }

@@ -1,69 +1,131 @@
 package dev.odradek.broker.security.sasl;
 
+import static dev.odradek.broker.config.SaslSettings.SASL_CLIENT_CALLBACK_HANDLER_CLASS;
+import static dev.odradek.broker.config.SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
+import static dev.odradek.broker.config.SaslSettings.SASL_LOGIN_CLASS;
+import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS;
+import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
+import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
+import static dev.odradek.broker.config.SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS;
+
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.SaslSettings;
+import dev.odradek.broker.config.SecuritySettings;
 import dev.odradek.broker.config.Setting;
-import java.util.Set;
+import java.security.Provider;
+import java.security.Security;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where the settings name classes of the user's for logins. Those of Kafka's own that are named
-/// choose among what is built here.
-record SaslPlugs(BrokerConfig config) {
-    private static final String PLAIN = "PLAIN";
-    private static final Set<String> BUILT_IN =
-            Set.of(
-                    PLAIN,
-                    "SCRAM-SHA-256",
-                    "SCRAM-SHA-512",
-                    OAuthSetup.MECHANISM,
-                    GssapiSetup.MECHANISM);
-
-    /// What decides on clients. As in Kafka, the settings have the mechanism in their names.
-    boolean serves(String listener, String mechanism) {
-        if (!BUILT_IN.contains(mechanism)
-                || isNamed(listener, mechanism, SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS)) {
+/// Decides whether one mechanism of a listener runs on the built-in implementation, or on Kafka's
+/// classes with the configured plug-ins. Whatever the built-in one cannot do is left to Kafka's.
+record SaslPlugs(BrokerConfig config, String listener, String mechanism) {
+    /// Whether Kafka's classes authenticate the clients.
+    boolean serves() {
+        if (!KafkaClasses.isBuiltIn(mechanism)
+                || isCustom(SASL_SERVER_CALLBACK_HANDLER_CLASS)
+                || hasCustomProvider("SaslServerFactory")) {
             return true;
         }
         return switch (mechanism) {
-            case PLAIN -> hasOwnModule(listener, mechanism);
-            // The keys that open the clients' tickets come from this node's own login.
-            case GssapiSetup.MECHANISM ->
-                    isNamed(listener, mechanism, SaslSettings.SASL_LOGIN_CLASS)
-                            || isNamed(
-                                    listener,
-                                    mechanism,
-                                    SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS)
-                            || hasOwnModule(listener, mechanism);
-            // The login module has to do with this node's logins at others alone.
+            // Both may depend on the node's own login, which holds the Kerberos keys.
+            case "PLAIN", GssapiSetup.MECHANISM -> hasCustomLogin();
+            case OAuthSetup.MECHANISM ->
+                    !acceptsUnsecuredTokens() && (hasCustomValidator() || hasCustomTlsEngines());
             default -> false;
         };
     }
 
-    private boolean isNamed(String listener, String mechanism, Setting<@Nullable String> setting) {
-        return isOwn(config.getForMechanism(listener, mechanism, setting));
+    /// Whether Kafka's classes authenticate this node to others.
+    boolean connects() {
+        return !KafkaClasses.isBuiltIn(mechanism)
+                || isCustom(SASL_CLIENT_CALLBACK_HANDLER_CLASS)
+                || hasCustomLogin()
+                || hasCustomProvider("SaslClientFactory")
+                || (isOAuth()
+                        && (sendsUnsecuredTokens()
+                                || isCustom(SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS)
+                                || hasCustomTlsEngines()));
     }
 
-    /// What logs this node in at others.
-    boolean connects(String listener, String mechanism) {
-        return !BUILT_IN.contains(mechanism)
-                || isOwn(get(listener, mechanism, SaslSettings.SASL_CLIENT_CALLBACK_HANDLER_CLASS))
-                || isOwn(get(listener, mechanism, SaslSettings.SASL_LOGIN_CLASS))
-                || isOwn(get(listener, mechanism, SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS))
-                || hasOwnModule(listener, mechanism);
+    /// Whether the JAAS login of the node involves a class that has to be loaded.
+    boolean hasCustomLogin() {
+        List<JaasEntry> entries = entries();
+        return isCustom(SASL_LOGIN_CLASS)
+                || (isCustom(SASL_LOGIN_CALLBACK_HANDLER_CLASS) && !sendsUnsecuredTokens())
+                || count(entries, JaasEntry.Module.OF_USER) > 0
+                // Their control flags decide which of them log in.
+                || (mechanism.equals(GssapiSetup.MECHANISM)
+                        && count(entries, JaasEntry.Module.KERBEROS) > 1);
     }
 
-    private @Nullable String get(
-            String listener, String mechanism, Setting<@Nullable String> setting) {
+    boolean acceptsUnsecuredTokens() {
+        return KafkaClasses.UNSECURED_VALIDATOR_HANDLER.equals(
+                value(SASL_SERVER_CALLBACK_HANDLER_CLASS));
+    }
+
+    /// Whether the node issues its own tokens by the `unsecuredLogin*` options. Kafka also needs
+    /// such an option on listeners that accept only signed tokens, where it means nothing.
+    boolean sendsUnsecuredTokens() {
+        if (!isOAuth()) {
+            return false;
+        }
+        String handler = value(SASL_LOGIN_CALLBACK_HANDLER_CLASS);
+        if (handler != null) {
+            return handler.equals(KafkaClasses.UNSECURED_LOGIN_HANDLER);
+        }
+        return !JaasEntry.options(entries(), OAuthSetup.UNSECURED_LOGIN_OPTIONS).isEmpty()
+                && (value(SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL) == null || acceptsUnsecuredTokens());
+    }
+
+    private boolean hasCustomValidator() {
+        // Without a handler, OAuthSetup rejects the validator that verifies no signatures.
+        return isCustom(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
+                && (value(SASL_SERVER_CALLBACK_HANDLER_CLASS) != null
+                        || !KafkaClasses.CLIENT_VALIDATOR.equals(
+                                value(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)));
+    }
+
+    private boolean hasCustomTlsEngines() {
+        return JaasEntry.option(entries(), "ssl.engine.factory.class") != null;
+    }
+
+    /// Whether a provider of `security.providers` replaces the mechanism.
+    private boolean hasCustomProvider(String service) {
+        if (config.get(SecuritySettings.SECURITY_PROVIDERS) == null) {
+            return false;
+        }
+        Provider[] providers = Security.getProviders(service + "." + mechanism);
+        if (providers == null) {
+            return false;
+        }
+        Class<?> preferred = providers[0].getClass();
+        return !preferred.getModule().isNamed()
+                && !KafkaClasses.PROVIDERS.contains(preferred.getName());
+    }
+
+    private boolean isCustom(Setting<? extends @Nullable String> setting) {
+        String className = value(setting);
+        return className != null && !KafkaClasses.isBuiltIn(mechanism, setting, className);
+    }
+
+    /// The value that applies to the mechanism. As in Kafka, the server's callback handler and the
+    /// login classes need the mechanism's prefix, except that OAUTHBEARER does without.
+    private @Nullable String value(Setting<? extends @Nullable String> setting) {
         String own = config.getForMechanism(listener, mechanism, setting);
-        return own == null ? config.getForListener(listener, setting) : own;
+        return own == null && (isOAuth() || setting.equals(SASL_CLIENT_CALLBACK_HANDLER_CLASS))
+                ? config.getForListener(listener, setting)
+                : own;
     }
 
-    private static boolean isOwn(@Nullable String className) {
-        return className != null && !className.startsWith(JaasEntry.Module.KAFKAS);
+    private boolean isOAuth() {
+        return mechanism.equals(OAuthSetup.MECHANISM);
     }
 
-    private boolean hasOwnModule(String listener, String mechanism) {
-        return JaasConfig.entries(config, listener, mechanism).stream()
-                .anyMatch(entry -> entry.module() == JaasEntry.Module.OF_USER);
+    private List<JaasEntry> entries() {
+        return JaasConfig.entries(config, listener, mechanism);
+    }
+
+    private static long count(List<JaasEntry> entries, JaasEntry.Module module) {
+        return entries.stream().filter(entry -> entry.module() == module).count();
     }
 }

@@ -4,8 +4,6 @@ import dev.odradek.base.json.Json;
 import dev.odradek.base.time.Clock;
 import dev.odradek.wire.json.JsonText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -51,8 +49,7 @@ record SignedAssertion(
         if (ids != null) {
             payload.put("jti", new UUID(ids.nextLong(), ids.nextLong()));
         }
-        String content = encoded(header) + "." + encoded(payload);
-        return content + "." + encoded(key.sign(content.getBytes(StandardCharsets.US_ASCII)));
+        return key.sign(json(header), json(payload));
     }
 
     private static void fill(
@@ -78,13 +75,9 @@ record SignedAssertion(
         return fields;
     }
 
-    private static String encoded(Map<String, Object> fields) {
+    private static String json(Map<String, Object> fields) {
         var text = new JsonText().open();
         fields.forEach(text::field);
-        return encoded(text.close().toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static String encoded(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return text.close().toString();
     }
 }

@@ -19,16 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// @param entries their deprecated options stand in for settings that are not there
 /// @param random for ids that nobody can guess
 record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator random) {
-    private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
-    private static final String FILE = KAFKAS + "FileJwtRetriever";
-    private static final String BEARER = KAFKAS + "JwtBearerJwtRetriever";
-    private static final List<String> RETRIEVERS =
-            List.of(
-                    KAFKAS + "DefaultJwtRetriever",
-                    KAFKAS + "ClientCredentialsJwtRetriever",
-                    FILE,
-                    BEARER);
-
     private static final Map<String, Setting<@Nullable String>> CLAIMS =
             Map.of(
                     "aud",
@@ -46,8 +36,6 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
     ///   file that they name is of no use
     TokenSource source() {
         String retriever = setup.get(SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS);
-        OAuthSetup.requireKnown(
-                SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS, retriever, RETRIEVERS);
         Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
         String url = setup.get(urlSetting);
         if (url == null) {
@@ -58,8 +46,9 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
                             + setup.listener());
         }
         OAuthResource resource = setup.resource(urlSetting.name(), url);
-        boolean isForFiles = retriever.equals(FILE) || retriever.equals(RETRIEVERS.getFirst());
-        if (resource.isFile() ? !isForFiles : retriever.equals(FILE)) {
+        boolean needsFile = retriever.equals(KafkaClasses.FILE_RETRIEVER);
+        boolean allowsFile = needsFile || retriever.equals(KafkaClasses.DEFAULT_RETRIEVER);
+        if (resource.isFile() ? !allowsFile : needsFile) {
             throw new InvalidSettingException(
                     "Invalid value "
                             + url
@@ -73,7 +62,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         if (resource.isFile()) {
             return new TokenFile(resource);
         }
-        return retriever.equals(BEARER)
+        return retriever.equals(KafkaClasses.JWT_BEARER_RETRIEVER)
                 ? new TokenEndpoint(
                         resource,
                         new Grant.Bearer(assertion()),

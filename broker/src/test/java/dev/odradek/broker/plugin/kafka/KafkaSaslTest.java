@@ -1,15 +1,22 @@
 package dev.odradek.broker.plugin.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.peer.PeerLogin;
+import dev.odradek.broker.security.sasl.BearerToken;
+import dev.odradek.broker.security.sasl.CompletedSaslServer;
+import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.ServerExchange;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
+import org.example.CustomTokens;
 import org.example.UserLogins;
 import org.junit.jupiter.api.Test;
 
@@ -18,15 +25,7 @@ class KafkaSaslTest {
     private static final String OF_LISTENER = "listener.name.clients.";
 
     private static KafkaSasl sasl(Map<String, String> settings) {
-        Map<String, String> all = new HashMap<>(settings);
-        all.put("process.roles", "broker,controller");
-        all.put("node.id", "1");
-        all.put("controller.quorum.voters", "1@localhost:9093");
-        all.put("listeners", "CLIENTS://localhost:9092,CONTROLLER://localhost:9093");
-        all.put("inter.broker.listener.name", "CLIENTS");
-        all.put("controller.listener.names", "CONTROLLER");
-        all.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
-        return new KafkaSasl(BrokerConfig.of(all));
+        return new KafkaSasl(SaslNode.config(settings));
     }
 
     @Test
@@ -81,15 +80,101 @@ class KafkaSaslTest {
         }
     }
 
+    private static KafkaSasl oauth(String options, Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(
+                SaslNode.OAUTH_PREFIX + "sasl.jaas.config",
+                SaslNode.OAUTH_PACKAGE + "OAuthBearerLoginModule required " + options + ";");
+        return sasl(all);
+    }
+
+    private static String firstMessage(KafkaSasl sasl) {
+        var step = sasl.client("CLIENTS", "OAUTHBEARER").begin("localhost").next(new byte[0]);
+        return new String(((PeerLogin.Step.Send) step).token(), StandardCharsets.UTF_8);
+    }
+
+    private static ServerExchange.Verdict present(KafkaSasl sasl, String message) {
+        return sasl.server("CLIENTS", "OAUTHBEARER")
+                .begin()
+                .next(message.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Test
-    void aFinishedLoginTellsWhetherItWasByAToken() {
+    void callsCustomRetrieverAndValidator() {
+        try (KafkaSasl sasl =
+                oauth(
+                        "",
+                        Map.of(
+                                "sasl.oauthbearer.jwt.retriever.class",
+                                CustomTokens.Retriever.class.getName(),
+                                SaslNode.OAUTH_PREFIX + "sasl.oauthbearer.jwt.validator.class",
+                                CustomTokens.NoGuests.class.getName()))) {
+            String message = firstMessage(sasl);
+            String guest = message.replace(CustomTokens.of("retrieved"), CustomTokens.of("guest"));
+
+            assertThat(((ServerExchange.Accepted) present(sasl, message)).principal().name())
+                    .isEqualTo("retrieved");
+            assertThat(((ServerExchange.Challenge) present(sasl, guest)).token())
+                    .asString()
+                    .contains("invalid_token");
+        }
+    }
+
+    @Test
+    void issuesUnsecuredTokensFromJaasOptions() {
+        try (KafkaSasl sasl =
+                oauth(
+                        "unsecuredLoginStringClaim_sub=node unsecuredLoginExtension_zone=east",
+                        Map.of())) {
+            assertThat(firstMessage(sasl))
+                    .startsWith("n,,\1auth=Bearer ey")
+                    .endsWith(".\1zone=east\1\1");
+        }
+    }
+
+    @Test
+    void refusesToStartWithMissingLoginClass() {
+        String missing = SaslNode.OAUTH_PACKAGE + "Missing";
+        try (KafkaSasl sasl =
+                oauth("", Map.of(SaslNode.OAUTH_PREFIX + "sasl.login.class", missing))) {
+            assertThatThrownBy(() -> sasl.login("CLIENTS", "OAUTHBEARER"))
+                    .isInstanceOf(InvalidSettingException.class)
+                    .hasMessageContaining(missing);
+        }
+    }
+
+    @Test
+    void principalBuildersSeeDelegationTokens() {
         assertThat(
-                        new FinishedLogin("SCRAM-SHA-256", "ann", true)
+                        SaslServers.of("SCRAM-SHA-256", null, new Principal("User", "ann", true))
                                 .getNegotiatedProperty("tokenauth"))
                 .isEqualTo("true");
         assertThat(
-                        new FinishedLogin("SCRAM-SHA-256", "ann", false)
+                        SaslServers.of("SCRAM-SHA-256", null, new Principal("User", "ann"))
                                 .getNegotiatedProperty("tokenauth"))
                 .isNull();
+    }
+
+    @Test
+    void principalBuildersSeeBearerTokensAsKafkaHasThem() {
+        var token = new BearerToken("a.b.c", "ann", Set.of("mail"), 1L, 2L);
+        var builtIn =
+                new CompletedSaslServer(
+                        "OAUTHBEARER", "ann", Map.of(CompletedSaslServer.TOKEN, token));
+
+        assertThat(
+                        SaslServers.of("OAUTHBEARER", builtIn, new Principal("User", "ann"))
+                                .getNegotiatedProperty("OAUTHBEARER.token"))
+                .isInstanceOfSatisfying(
+                        OAuthBearerToken.class,
+                        seen ->
+                                assertThat(
+                                                new BearerToken(
+                                                        seen.value(),
+                                                        seen.principalName(),
+                                                        seen.scope(),
+                                                        seen.startTimeMs(),
+                                                        seen.lifetimeMs()))
+                                        .isEqualTo(token));
     }
 }

@@ -34,6 +34,20 @@ class JaasConfigTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"allowed, com.example.Module", "disallowed, 'com.example.Module, " + MODULE + "'"})
+    void appliesTheListsOfLoginModules(String list, String modules) {
+        String property = "org.apache.kafka." + list + ".login.modules";
+        System.setProperty(property, modules);
+        try {
+            assertThatThrownBy(() -> JaasConfig.parse(MODULE + " required;", SETTING))
+                    .isInstanceOf(InvalidSettingException.class)
+                    .hasMessageContainingAll(MODULE, property);
+        } finally {
+            System.clearProperty(property);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
@@ -46,7 +60,7 @@ class JaasConfigTest {
                     MODULE required password=;          | no value for the option password
                     MODULE required password=123secret; | needs double quotes
                     MODULE required; MODULE required;   | more than one login module
-                    org.apache.kafka.common.security.Plain required; | names the login module org.apache
+                    com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules
                     """)
     void whatIsNoEntryIsRefusedWithoutItsText(String text, String reason) {
         assertThatThrownBy(() -> JaasConfig.parse(text.replace("MODULE", MODULE), SETTING))

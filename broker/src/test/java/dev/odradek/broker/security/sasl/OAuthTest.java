@@ -29,6 +29,8 @@ import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import javax.crypto.Mac;
@@ -119,17 +121,21 @@ class OAuthTest {
         return text + "." + encoded(proof);
     }
 
+    private OAuthResource resource(URI url) {
+        return new OAuthResource(url, disk, new OAuthHttpClient(10_000, 10_000, null));
+    }
+
     private OAuthServer server() {
         var keys =
                 new IssuerKeys(
-                        new OAuthResource(file.toUri(), disk, 1000, 1000),
+                        resource(file.toUri()),
                         tasks.queue("issuer-keys", 10),
                         clock,
                         3_600_000,
                         new GrowingPause(100, 10_000));
         return new OAuthServer(
-                keys,
-                new JwtRules("https://issuer", Set.of("kafka", "other"), 30, "sub", "scope"),
+                new SignedTokenValidator(
+                        keys, "https://issuer", List.of("kafka", "other"), 30, "sub", "scope"),
                 clock);
     }
 
@@ -175,12 +181,11 @@ class OAuthTest {
                 other.substring(0, other.lastIndexOf('.'))
                         + genuine.substring(genuine.lastIndexOf('.'));
 
-        assertThat(outcome(server(), forged)).startsWith(NO_TOKEN).contains("signature is wrong");
+        assertThat(outcome(server(), forged)).startsWith(NO_TOKEN).contains("signature is invalid");
         for (String algorithm : new String[] {"none", "HS256", "ES256"}) {
             assertThat(outcome(server(), signed(algorithm, "rsa", CLAIMS)))
                     .as(algorithm)
-                    .startsWith(NO_TOKEN)
-                    .contains("not among the issuer's");
+                    .startsWith(NO_TOKEN);
         }
         assertThat(outcome(server(), signed("RS256", "unknown", CLAIMS))).startsWith(NO_TOKEN);
         assertThat(outcome(server(), "a.b")).startsWith(NO_TOKEN).contains("2 parts");
@@ -217,7 +222,7 @@ class OAuthTest {
 
         tasks.runForMs(1_000);
 
-        assertThat(outcome(server, token)).startsWith(NO_TOKEN).contains("expired 30 s ago");
+        assertThat(outcome(server, token)).startsWith(NO_TOKEN).contains("no longer valid");
     }
 
     @Test
@@ -243,9 +248,7 @@ class OAuthTest {
 
     @Test
     void unsecuredTokensAreTakenByTheirOwnHandlerAlone() throws Exception {
-        var server =
-                new OAuthServer(
-                        null, new JwtRules(null, Set.of("kafka"), 0, "sub", "scope"), clock);
+        var server = new OAuthServer(UnsecuredTokenValidator.of(List.of(), "CLIENTS"), clock);
 
         assertThat(outcome(server, signed("none", "", CLAIMS))).isEqualTo("User:alice");
         assertThat(outcome(server, signed("RS256", "rsa", CLAIMS))).startsWith(NO_TOKEN);
@@ -262,8 +265,7 @@ class OAuthTest {
 
     @Test
     void aUrlMustBeAllowedByWhoeverStartsTheNode() {
-        assertThatThrownBy(
-                        () -> OAuthResource.of("setting", "http://issuer/keys", disk, null, null))
+        assertThatThrownBy(() -> OAuthResource.allowedUrl("setting", "http://issuer/keys"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("org.apache.kafka.sasl.oauthbearer.allowed.urls");
     }
@@ -273,13 +275,11 @@ class OAuthTest {
         String token = signed("RS256", "rsa", CLAIMS);
         try (var provider = new TokenProvider(_ -> TokenProvider.Answer.token(token))) {
             var client =
-                    new OAuthClient(
+                    client(
                             new TokenEndpoint(
-                                    new OAuthResource(
-                                            URI.create(provider.url()), disk, 10_000, 10_000),
+                                    resource(URI.create(provider.url())),
                                     new Grant.Secret(new UserPassword("id", "secret")),
-                                    "a b"),
-                            clock);
+                                    "a b"));
             ClientMechanism.Exchange login = client.begin("localhost");
 
             Step shown = login.next(new byte[0]);
@@ -294,32 +294,35 @@ class OAuthTest {
                                     "grant_type=client_credentials&scope=a+b"));
             assertThat(login.next(new byte[0])).isInstanceOf(Step.Done.class);
         }
-        assertThat(client("keys.json").next(new byte[0])).isInstanceOf(Step.GiveUp.class);
+        var notAToken = client(new TokenFile(resource(file.toUri())));
+        assertThat(notAToken.begin("localhost").next(new byte[0])).isInstanceOf(Step.GiveUp.class);
     }
 
     @Test
-    void anOldTokenServesToItsEndWhileThereIsNoNewOne() throws Exception {
-        Path tokens = folder.resolve("token");
-        long expires = clock.wallMs() / 1000 + 100;
-        Files.writeString(tokens, signed("RS256", "rsa", "{\"exp\":" + expires + "}"));
-        var client =
-                new OAuthClient(
-                        new TokenFile(new OAuthResource(tokens.toUri(), disk, 1000, 1000)), clock);
-        assertThat(client.begin("localhost").next(new byte[0])).isInstanceOf(Step.Send.class);
+    void exposesTokenAndExtensionsToPrincipalBuilders() throws Exception {
+        String token = signed("RS256", "rsa", CLAIMS);
+        ServerExchange exchange = server().begin();
 
-        Files.delete(tokens);
-        tasks.runForMs(90_000);
-        assertThat(client.begin("localhost").next(new byte[0])).isInstanceOf(Step.Send.class);
+        exchange.next(("n,,\1auth=Bearer " + token + "\1tenant=east\1\1").getBytes(UTF_8));
 
-        tasks.runForMs(20_000);
-        assertThat(client.begin("localhost").next(new byte[0])).isInstanceOf(Step.GiveUp.class);
+        var validated = new BearerToken(token, "alice", Set.of(), NOW * 1000, (NOW + 600) * 1000);
+        assertThat(exchange.login())
+                .isEqualTo(
+                        new CompletedSaslServer(
+                                "OAUTHBEARER",
+                                "alice",
+                                Map.of("OAUTHBEARER.token", validated, "tenant", "east")));
     }
 
-    private ClientMechanism.Exchange client(String name) {
-        return new OAuthClient(
-                        new TokenFile(
-                                new OAuthResource(folder.resolve(name).toUri(), disk, 1000, 1000)),
-                        clock)
-                .begin("localhost");
+    private OAuthClient client(TokenSource source) {
+        var token =
+                new RefreshingToken(
+                        source,
+                        new RefreshSchedule(0.8, 0, 0, 0),
+                        new GrowingPause(100, 10_000),
+                        tasks.queue("token", 1),
+                        clock,
+                        new Random(1));
+        return new OAuthClient(token, Map.of());
     }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
@@ -17,7 +16,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import javax.security.auth.login.Configuration;
@@ -35,10 +36,13 @@ class SaslTest {
     private static final String OF_LISTENER = "listener.name.clients.";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
+    private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
+
     @TempDir private Path folder;
     private final Map<String, String> settings = new HashMap<>();
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final List<String> logins = new ArrayList<>();
     private @Nullable PrincipalBuilder builder;
 
     @BeforeEach
@@ -56,7 +60,7 @@ class SaslTest {
     }
 
     /// Classes of the user's that let everybody in, by his own word.
-    private static final class Plugged implements PluggedSasl {
+    private final class Plugged implements PluggedSasl {
         @Override
         public ServerMechanism server(String listener, String mechanism) {
             return () ->
@@ -72,21 +76,19 @@ class SaslTest {
         public ClientMechanism client(String listener, String mechanism) {
             throw new IllegalStateException("nobody asks for it");
         }
+
+        @Override
+        public void login(String listener, String mechanism) {
+            logins.add(mechanism);
+        }
     }
 
     private SaslListener.Offer offer(String mechanism) {
         Map<String, String> all = new HashMap<>(settings);
-        all.put("process.roles", "broker,controller");
-        all.put("node.id", "1");
-        all.put("controller.quorum.voters", "1@localhost:9093");
-        all.put("listeners", "CLIENTS://localhost:9092,CONTROLLER://localhost:9093");
-        all.put("inter.broker.listener.name", "CLIENTS");
-        all.put("controller.listener.names", "CONTROLLER");
-        all.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         all.put("sasl.enabled.mechanisms", mechanism);
         var sasl =
                 new Sasl(
-                        BrokerConfig.of(all),
+                        SaslNode.config(all),
                         new RealDisk(),
                         clock,
                         tasks,
@@ -113,6 +115,7 @@ class SaslTest {
     @Test
     void rulesNameThoseWhomAClassOfTheUsersLetsInByKerberos() {
         settings.put(OF_LISTENER + "gssapi.sasl.login.class", "com.example.Login");
+        settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
 
         assertThat(user(login("GSSAPI", "alice@HOME"))).isEqualTo(new Principal("User", "alice"));
         assertThat(login("GSSAPI", "alice@ELSEWHERE"))
@@ -127,6 +130,7 @@ class SaslTest {
     @Test
     void aPrincipalBuilderGetsTheWholeNameWhateverTheRulesSay() {
         settings.put(OF_LISTENER + "gssapi.sasl.login.class", "com.example.Login");
+        settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
         builder = new Shouting();
 
         assertThat(user(login("GSSAPI", "alice@ELSEWHERE")))
@@ -171,6 +175,7 @@ class SaslTest {
         jaasFile("com.example.Module required;");
 
         assertThat(offer("SCRAM-SHA-256").mechanism()).isInstanceOf(ScramServer.class);
+        assertThat(logins).containsExactly("SCRAM-SHA-256");
     }
 
     private void jaasFile(String modules) throws IOException {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.peer.PeerLogin.Step;
 import dev.odradek.broker.security.sasl.TokenProvider.Answer;
@@ -105,13 +104,14 @@ class TokenSetupTest {
     private static boolean isSigned(String assertion) {
         try {
             Jwt token = Jwt.parse(assertion);
-            boolean isCurve = "ES256".equals(token.headerText("alg"));
+            boolean isCurve = "ES256".equals(token.header().get("alg"));
             var signature =
                     Signature.getInstance(
                             isCurve ? "SHA256withECDSAinP1363Format" : "SHA256withRSA");
             signature.initVerify((isCurve ? curve : rsa).getPublic());
-            signature.update(token.signed());
-            return signature.verify(token.signature());
+            int end = assertion.lastIndexOf('.');
+            signature.update(assertion.substring(0, end).getBytes(UTF_8));
+            return signature.verify(Base64.getUrlDecoder().decode(assertion.substring(end + 1)));
         } catch (GeneralSecurityException | IllegalArgumentException _) {
             return false;
         }
@@ -138,22 +138,16 @@ class TokenSetupTest {
 
     private ClientMechanism client() {
         Map<String, String> all = new HashMap<>();
-        all.put("process.roles", "broker,controller");
-        all.put("node.id", "1");
-        all.put("controller.quorum.voters", "1@localhost:9093");
-        all.put("listeners", "CLIENTS://localhost:9092,CONTROLLER://localhost:9093");
-        all.put("inter.broker.listener.name", "CLIENTS");
-        all.put("controller.listener.names", "CONTROLLER");
-        all.put("listener.security.protocol.map", "CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         settings.forEach(
                 (name, value) -> all.put("listener.name.clients.oauthbearer." + name, value));
         return new OAuthSetup(
-                        BrokerConfig.of(all),
+                        SaslNode.config(all),
                         "CLIENTS",
+                        jaas,
                         new RealDisk(),
                         clock,
                         tasks.queue("issuer-keys", 10))
-                .client(jaas, new Random(1));
+                .client(new Random(1));
     }
 
     private static Step login(ClientMechanism client) {

@@ -1,0 +1,105 @@
+package dev.odradek.broker.security.sasl;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.SaslSettings;
+import dev.odradek.broker.config.Setting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds the SASL settings and JAAS options that Kafka accepts and does not use. Using or rejecting
+/// them would break configurations that work with Kafka, so the node logs them at its start.
+final class SaslWarnings {
+    private static final List<Setting<?>> CLASSES =
+            List.of(
+                    SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS,
+                    SaslSettings.SASL_LOGIN_CLASS,
+                    SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS);
+
+    private static final Set<String> PASSWORD_OPTIONS = Set.of("username", "password");
+    private static final Set<String> CLIENT_OPTIONS = Set.of("clientId", "clientSecret", "scope");
+
+    /// The `ssl.*` options for the connection to an OAuth provider.
+    private static final List<String> TLS_OPTIONS =
+            List.of(
+                    "ssl.keystore.type",
+                    "ssl.keystore.location",
+                    "ssl.keystore.password",
+                    "ssl.keystore.key",
+                    "ssl.keystore.certificate.chain",
+                    "ssl.key.password",
+                    "ssl.keymanager.algorithm",
+                    "ssl.truststore.type",
+                    "ssl.truststore.location",
+                    "ssl.truststore.password",
+                    "ssl.truststore.certificates",
+                    "ssl.trustmanager.algorithm",
+                    "ssl.protocol",
+                    "ssl.provider",
+                    "ssl.enabled.protocols",
+                    "ssl.cipher.suites",
+                    "ssl.secure.random.implementation");
+
+    private SaslWarnings() {}
+
+    /// One line for each finding about a mechanism that a listener offers.
+    static List<String> of(SaslPlugs plugs) {
+        List<String> warnings = new ArrayList<>();
+        unprefixed(plugs, SaslSettings.SASL_JAAS_CONFIG, warnings);
+        if (!plugs.mechanism().equals(OAuthSetup.MECHANISM)) {
+            CLASSES.forEach(setting -> unprefixed(plugs, setting, warnings));
+        }
+        // Custom classes may have options of their own.
+        if (!plugs.serves() && (!plugs.connects() || plugs.sendsUnsecuredTokens())) {
+            unusedOptions(plugs, warnings);
+        }
+        return warnings;
+    }
+
+    private static void unprefixed(SaslPlugs plugs, Setting<?> setting, List<String> warnings) {
+        BrokerConfig config = plugs.config();
+        String name = config.nameForListener(plugs.listener(), setting);
+        String prefixed = BrokerConfig.ofMechanism(plugs.listener(), plugs.mechanism(), setting);
+        if (config.effective().containsKey(name) && !config.effective().containsKey(prefixed)) {
+            warnings.add(
+                    "%s does not apply to %s on listener %s, as in Kafka: set %s instead"
+                            .formatted(name, plugs.mechanism(), plugs.listener(), prefixed));
+        }
+    }
+
+    private static void unusedOptions(SaslPlugs plugs, List<String> warnings) {
+        Set<String> unused = new TreeSet<>();
+        for (JaasEntry entry :
+                JaasConfig.entries(plugs.config(), plugs.listener(), plugs.mechanism())) {
+            if (plugs.mechanism().startsWith(entry.module().name())) {
+                entry.options().keySet().stream()
+                        .filter(option -> !isUsed(plugs, entry, option))
+                        .forEach(unused::add);
+            }
+        }
+        if (!unused.isEmpty()) {
+            warnings.add(
+                    "JAAS options for %s on listener %s have no effect, as in Kafka: %s"
+                            .formatted(
+                                    plugs.mechanism(),
+                                    plugs.listener(),
+                                    String.join(", ", unused)));
+        }
+    }
+
+    private static boolean isUsed(SaslPlugs plugs, JaasEntry entry, String option) {
+        return switch (entry.module()) {
+            case PLAIN -> PASSWORD_OPTIONS.contains(option) || option.startsWith("user_");
+            case SCRAM -> PASSWORD_OPTIONS.contains(option) || option.equals("tokenauth");
+            case OAUTHBEARER ->
+                    CLIENT_OPTIONS.contains(option)
+                            || TLS_OPTIONS.contains(option)
+                            || option.startsWith(OAuthExtensions.OPTION_PREFIX)
+                            || option.startsWith(OAuthSetup.UNSECURED_LOGIN_OPTIONS)
+                            || (UnsecuredTokenValidator.OPTIONS.contains(option)
+                                    && plugs.acceptsUnsecuredTokens());
+            case KERBEROS, OF_USER -> true;
+        };
+    }
+}
