@@ -73,8 +73,7 @@ public final class OwnSettings {
             TABLE.stringOrNull("odradek.http.tls.listener")
                     .internal()
                     .doc(
-                            "Listener name whose ssl.* settings the HTTP port uses for HTTPS. It"
-                                    + " must map to SSL or SASL_SSL, and need not be in listeners.");
+                            "Name of the SSL or SASL_SSL listener whose settings the HTTP port uses for HTTPS.");
 
     public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
             TABLE.listOf("odradek.http.allowed.hosts")
@@ -92,11 +91,7 @@ public final class OwnSettings {
             TABLE.stringOf("odradek.http.console.anonymous", "auto")
                     .oneOf("auto", "true", "false")
                     .internal()
-                    .doc(
-                            "Whether a browser on this machine may use the console without a login"
-                                    + " if there is no authorizer: auto if no listener authenticates"
-                                    + " clients and no proxy is configured, true if one listener"
-                                    + " does not authenticate them.");
+                    .doc("Whether a browser on this machine may use the console without a login.");
 
     private OwnSettings() {}
 }

@@ -41,6 +41,9 @@ final class SaslAuthenticator implements Authenticator {
     /// A client may not begin to log in again sooner than this after the last time.
     private static final long REPEAT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+    /// From this version on, ApiVersions names the client software. Source: KIP-511.
+    private static final int FIRST_VERSION_WITH_SOFTWARE = 3;
+
     private enum State {
         NEW,
         VERSIONS_TOLD,
@@ -63,6 +66,7 @@ final class SaslAuthenticator implements Authenticator {
     private @Nullable Session session;
     private long repeatedNanos;
     private boolean wasRepeated;
+    private boolean hasSentSoftware;
 
     SaslAuthenticator(SaslListener listener, ConnectionState connection, Gate gate) {
         this.listener = listener;
@@ -111,7 +115,8 @@ final class SaslAuthenticator implements Authenticator {
 
     private boolean takesFirst(ByteBuf frame, ResponseSlot slot) {
         short key = LoginRequest.key(frame);
-        if (key == ApiKey.API_VERSIONS.id() && state == State.NEW) {
+        if (key == ApiKey.API_VERSIONS.id() && (state == State.NEW || wasSoftwareRejected())) {
+            hasSentSoftware = LoginRequest.version(frame) >= FIRST_VERSION_WITH_SOFTWARE;
             // After a version that is not served the client asks once more.
             if (LoginRequest.version(frame) <= Apis.API_VERSIONS.highestStableVersion()) {
                 state = State.VERSIONS_TOLD;
@@ -129,6 +134,12 @@ final class SaslAuthenticator implements Authenticator {
                             + "SASL_PLAINTEXT or SASL_SSL?");
         }
         return true;
+    }
+
+    /// Whether the last ApiVersions request failed, so that the client may send another.
+    private boolean wasSoftwareRejected() {
+        return hasSentSoftware
+                && connection.software().name().equals(ConnectionState.UNKNOWN_SOFTWARE);
     }
 
     private boolean takesLater(ByteBuf frame, ResponseSlot slot) {

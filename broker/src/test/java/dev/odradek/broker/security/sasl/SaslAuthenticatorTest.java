@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -335,6 +336,17 @@ class SaslAuthenticatorTest {
                 .containsExactly(
                         "refused: Unexpected Kafka request of type HEARTBEAT during SASL"
                                 + " authentication.");
+    }
+
+    @Test
+    void acceptsApiVersionsAgainUntilTheSoftwareNameIsValid() {
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isTaken).isFalse();
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isTaken).isFalse();
+
+        connection.software(new ClientSoftware("client", "1.0"));
+
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).closed)
+                .isEqualTo(CloseReason.AUTHENTICATION);
     }
 
     @Test
