@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A client on the other side of TLS. Where it need not log in, its certificate says who it is.
 @OwnedBy("the connection's event loop")
 final class TlsClient implements TlsHandshake.Listener {
-    private final SslHandler tls;
+    private final Channel channel;
     private final ClientNames names;
     private final ConnectionState connection;
     private final CloseLog closeLog;
@@ -22,13 +22,13 @@ final class TlsClient implements TlsHandshake.Listener {
     private final boolean isLogin;
 
     private TlsClient(
-            SslHandler tls,
+            Channel channel,
             ClientNames names,
             ConnectionState connection,
             CloseLog closeLog,
             Tally<ConnectionTraffic> traffic,
             boolean isLogin) {
-        this.tls = tls;
+        this.channel = channel;
         this.names = names;
         this.connection = connection;
         this.closeLog = closeLog;
@@ -46,14 +46,16 @@ final class TlsClient implements TlsHandshake.Listener {
             CloseLog closeLog,
             Tally<ConnectionTraffic> traffic,
             boolean isLogin) {
-        SslHandler tls = engines.accept(channel);
-        var client = new TlsClient(tls, engines.names(), connection, closeLog, traffic, isLogin);
-        channel.pipeline().addLast("tls", tls).addLast("handshake", new TlsHandshake(client));
+        var client =
+                new TlsClient(channel, engines.names(), connection, closeLog, traffic, isLogin);
+        channel.pipeline()
+                .addLast("tls", engines.acceptor(channel))
+                .addLast("handshake", new TlsHandshake(client));
     }
 
     @Override
     public @Nullable String onSuccess() {
-        SSLEngine engine = tls.engine();
+        SSLEngine engine = channel.pipeline().get(SslHandler.class).engine();
         connection.tls(engine.getSession());
         // To ask for a certificate that nobody wanted costs an exception with its stack.
         Principal principal =

@@ -6,41 +6,30 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.config.SslSettings;
 import dev.odradek.broker.security.tls.ClientNames;
 import dev.odradek.broker.security.tls.Credentials;
 import dev.odradek.broker.security.tls.PluggedEngines;
 import dev.odradek.broker.security.tls.TlsListener;
-import dev.odradek.broker.security.tls.TlsSettings;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
-import io.netty.handler.ssl.OpenSslSessionContext;
-import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The engines of TLS for one listener, and for connections to the listener of that name on other
-/// nodes: BoringSSL's, and the JDK's where the settings ask for what only that has.
+/// The TLS engines of one listener, and of connections to the listener of that name on other nodes.
+/// Each connection uses BoringSSL if that behaves like the JDK's engine for it, see
+/// [BoringSslProfile], and the JDK's engine otherwise.
 ///
 /// Thread-safe: connections may begin on any event loop while certificates are replaced. Those that
 /// exist keep what they began with.
@@ -59,17 +48,18 @@ public final class TlsEngines {
     /// record of 16 KiB cost more than to gather it. Not for the JDK, which gathers on the heap.
     private static final int GATHERED_BYTES = 128 * 1024;
 
-    private static final Set<String> BORING_PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
-
     private final @Nullable TlsListener listener;
     private final @Nullable PluggedEngines plugged;
     private final WorkerPool workers;
     private final Clock clock;
     private final AtomicLong quickAtNanos;
     // Guarded by this: a context that was replaced is released at once.
-    private @Nullable SslContext server;
-    private @Nullable SslContext client;
+    private @Nullable TlsContexts server;
+    private @Nullable TlsContexts client;
     private boolean isQuick;
+
+    /// Nodes with which a BoringSSL handshake failed. Guarded by this.
+    private final Set<PeerAddress> jdkPeers = new HashSet<>();
 
     /// @param workers carry the costly parts of handshakes
     /// @throws dev.odradek.broker.config.InvalidSettingException when no engine can do what the
@@ -99,7 +89,14 @@ public final class TlsEngines {
         return listener == null ? requireNonNull(plugged).names() : listener.names();
     }
 
-    /// Encrypts a connection that came in.
+    /// The first handler of an accepted connection: it selects the engine by the ClientHello.
+    ChannelHandler acceptor(Channel channel) {
+        return plugged == null
+                ? new EngineSelector(hello -> accept(channel, hello), clock, HANDSHAKE_MS)
+                : accept(channel);
+    }
+
+    /// Encrypts an accepted connection with the engine that can serve any client.
     synchronized SslHandler accept(Channel channel) {
         if (plugged != null) {
             return channel.remoteAddress() instanceof InetSocketAddress client
@@ -108,15 +105,46 @@ public final class TlsEngines {
                             channel)
                     : handler(plugged.server("", -1), channel);
         }
-        return handler(server, null, channel);
+        return withoutRenegotiation(handler(requireNonNull(server).jdk().server(), channel));
+    }
+
+    private synchronized SslHandler accept(Channel channel, @Nullable ClientHello hello) {
+        SslContext context = hello == null ? null : requireNonNull(server).boringSslFor(hello);
+        if (context == null) {
+            return accept(channel);
+        }
+        EventLoop loop = channel.eventLoop();
+        return tuned(context.newHandler(channel.alloc(), isQuick ? quickTasks(loop) : tasks(loop)));
     }
 
     /// Encrypts a connection to another node.
     synchronized SslHandler connect(Channel channel, PeerAddress address) {
+        String host = address.host();
+        int port = address.port();
         if (plugged != null) {
-            return handler(plugged.client(address.host(), address.port()), channel);
+            return handler(plugged.client(host, port), channel);
         }
-        return handler(client, address, channel);
+        TlsContexts contexts = requireNonNull(client);
+        SslContext context = jdkPeers.contains(address) ? null : contexts.boringSsl();
+        return context == null
+                ? withoutRenegotiation(handler(contexts.jdk().client(host, port), channel))
+                : tuned(
+                        context.newHandler(
+                                channel.alloc(), host, port, tasks(channel.eventLoop())));
+    }
+
+    /// Records a failed handshake with another node. A client cannot know the server's key or
+    /// cipher suites in advance, so the JDK's engine is tried after BoringSSL. If that fails too,
+    /// the engine was not the cause, and BoringSSL is tried again.
+    ///
+    /// @return whether the next connection tries the JDK's engine in place of `failed`
+    synchronized boolean fallBack(PeerAddress address, SSLEngine failed) {
+        if (plugged == null && failed instanceof ReferenceCountedOpenSslEngine) {
+            jdkPeers.add(address);
+            return true;
+        }
+        jdkPeers.remove(address);
+        return false;
     }
 
     private SslHandler handler(SSLEngine engine, Channel channel) {
@@ -125,23 +153,24 @@ public final class TlsEngines {
         return handler;
     }
 
-    private SslHandler handler(
-            @Nullable SslContext context, @Nullable PeerAddress address, Channel channel) {
-        if (context == null) {
-            throw new IllegalStateException("a listener that this node does not use so");
-        }
-        EventLoop loop = channel.eventLoop();
-        Executor executor = address == null && isQuick ? quickTasks(loop) : tasks(loop);
-        SslHandler handler =
-                address == null
-                        ? context.newHandler(channel.alloc(), executor)
-                        : context.newHandler(
-                                channel.alloc(), address.host(), address.port(), executor);
-        if (context instanceof ReferenceCountedOpenSslContext) {
-            handler.setWrapDataSize(GATHERED_BYTES);
-        }
-        handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
-        return handler;
+    private static SslHandler tuned(SslHandler boringSsl) {
+        boringSsl.setWrapDataSize(GATHERED_BYTES);
+        boringSsl.setHandshakeTimeoutMillis(HANDSHAKE_MS);
+        return boringSsl;
+    }
+
+    /// Kafka and BoringSSL reject renegotiation, which could change the peer's identity. The JDK
+    /// has no switch for one engine, but cannot begin a handshake without cipher suites.
+    private static SslHandler withoutRenegotiation(SslHandler jdk) {
+        SSLEngine engine = jdk.engine();
+        jdk.handshakeFuture()
+                .addListener(handshake -> {
+                    if (handshake.isSuccess()
+                            && !engine.getSession().getProtocol().equals("TLSv1.3")) {
+                        engine.setEnabledCipherSuites(new String[0]);
+                    }
+                });
+        return jdk;
     }
 
     /// Takes the next task only when the loop has gone on with the handshake of the one before, so
@@ -186,89 +215,23 @@ public final class TlsEngines {
     }
 
     private void use(Credentials.Use use, Credentials credentials) {
-        SslContext newServer = use.serves() ? server(credentials) : null;
-        SslContext newClient = use.connects() ? client(credentials) : null;
+        TlsContexts newServer =
+                use.serves() ? new TlsContexts(credentials, TlsContexts.Role.SERVER, clock) : null;
+        TlsContexts newClient =
+                use.connects()
+                        ? new TlsContexts(credentials, TlsContexts.Role.CLIENT, clock)
+                        : null;
         synchronized (this) {
-            ReferenceCountUtil.release(server);
-            ReferenceCountUtil.release(client);
+            if (server != null) {
+                server.release();
+            }
+            if (client != null) {
+                client.release();
+            }
             server = newServer;
             client = newClient;
-            isQuick = credentials.isQuickToServe() && isForBoringSsl(credentials);
+            isQuick = credentials.isQuickToServe();
+            jdkPeers.clear();
         }
-    }
-
-    private static SslContext server(Credentials credentials) {
-        KeyManagerFactory keys = credentials.keys();
-        if (keys == null) {
-            throw new IllegalArgumentException("a server without a key");
-        }
-        if (isForBoringSsl(credentials)) {
-            // Otherwise it is given key and certificates anew for each handshake, as text.
-            keys = new OpenSslCachingX509KeyManagerFactory(keys);
-        }
-        ClientAuth asked =
-                switch (credentials.settings().clientAuth()) {
-                    case NONE -> ClientAuth.NONE;
-                    case REQUESTED -> ClientAuth.OPTIONAL;
-                    case REQUIRED -> ClientAuth.REQUIRE;
-                };
-        SslContext context =
-                build(SslContextBuilder.forServer(keys).clientAuth(asked), credentials);
-        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
-            // Clients that come again bring their session with them; BoringSSL makes the keys.
-            sessions.setTicketKeys();
-        }
-        return context;
-    }
-
-    private static SslContext client(Credentials credentials) {
-        return build(
-                SslContextBuilder.forClient()
-                        .keyManager(credentials.keys())
-                        .endpointIdentificationAlgorithm(
-                                credentials.settings().endpointIdentification()),
-                credentials);
-    }
-
-    private static SslContext build(SslContextBuilder builder, Credentials credentials) {
-        TlsSettings settings = credentials.settings();
-        boolean boring = isForBoringSsl(credentials);
-        builder.sslProvider(boring ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK)
-                .trustManager(credentials.trusted())
-                .protocols(settings.protocols());
-        if (!boring) {
-            builder.sslContextProvider(settings.provider()).secureRandom(settings.random());
-        } else if (credentials.trusted().getTrustManagers()[0]
-                instanceof X509ExtendedTrustManager trust) {
-            builder.trustManager(new ExplainedTrust(trust));
-        }
-        if (!settings.cipherSuites().isEmpty()) {
-            builder.ciphers(settings.cipherSuites(), IdentityCipherSuiteFilter.INSTANCE);
-        }
-        try {
-            SslContext context = builder.build();
-            // Not before there is an engine does it say what it cannot do.
-            ReferenceCountUtil.release(context.newEngine(ByteBufAllocator.DEFAULT));
-            return context;
-        } catch (SSLException | IllegalArgumentException e) {
-            throw settings.refusal(
-                    settings.cipherSuites().isEmpty()
-                            ? SslSettings.SSL_ENABLED_PROTOCOLS
-                            : SslSettings.SSL_CIPHER_SUITES,
-                    String.valueOf(e.getMessage()));
-        }
-    }
-
-    /// Whether BoringSSL does exactly what the settings say: it has cipher suites of its own for
-    /// TLS 1.3, and needs the private key itself.
-    private static boolean isForBoringSsl(Credentials credentials) {
-        TlsSettings settings = credentials.settings();
-        return settings.provider() == null
-                && !settings.hasOwnProviders()
-                && settings.random() == null
-                && settings.cipherSuites().isEmpty()
-                && BORING_PROTOCOLS.containsAll(settings.protocols())
-                && credentials.hasPlainKeys()
-                && OpenSsl.isAvailable();
     }
 }

@@ -3,36 +3,43 @@ package dev.odradek.broker.net;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.dispatch.CloseReason;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Another node, on the other side of TLS.
 ///
-/// @param log where failed handshakes are said
-record TlsServer(TlsEngines engines, PeerAddress address, QuietLog<CloseReason> log)
-        implements TlsHandshake.Listener {
+/// @param log for failed handshakes
+record TlsServer(TlsEngines engines, PeerAddress address, QuietLog<CloseReason> log) {
 
     /// Has everything that follows in the pipeline of a new connection go through TLS.
     void meet(Channel channel) {
+        SslHandler tls = engines.connect(channel, address);
         channel.pipeline()
-                .addLast("tls", engines.connect(channel, address))
-                .addLast("handshake", new TlsHandshake(this));
+                .addLast("tls", tls)
+                .addLast("handshake", new TlsHandshake(new Attempt(this, tls.engine())));
     }
 
-    @Override
-    public @Nullable String onSuccess() {
-        return null; // its host was checked, where the settings want that
-    }
+    private record Attempt(TlsServer server, SSLEngine engine) implements TlsHandshake.Listener {
+        @Override
+        public @Nullable String onSuccess() {
+            return null; // The trust manager has verified the host name, if that is configured.
+        }
 
-    @Override
-    public void onFailure(CloseReason reason, String detail) {
-        if (reason != CloseReason.LOST) {
-            log.warn(
-                    reason,
-                    "No connection to "
-                            + address
-                            + ": "
-                            + detail
-                            + "; the ssl.* settings of both nodes must fit");
+        @Override
+        public void onFailure(CloseReason reason, String detail) {
+            boolean fallsBack =
+                    reason == CloseReason.AUTHENTICATION
+                            && server.engines.fallBack(server.address, engine);
+            if (reason != CloseReason.LOST && !fallsBack) {
+                server.log.warn(
+                        reason,
+                        "No connection to "
+                                + server.address
+                                + ": "
+                                + detail
+                                + "; the ssl.* settings of both nodes must fit");
+            }
         }
     }
 }

@@ -38,8 +38,8 @@ public final class Pem {
     private static final Pattern HEADER = Pattern.compile("(?m)^.*:.*$");
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final String PRIVATE_KEY = "PRIVATE KEY";
-    private static final String ENCRYPTED = "ENCRYPTED PRIVATE KEY";
-    private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "DSA", "EdDSA");
+    private static final List<String> KEY_ALGORITHMS =
+            List.of("RSA", "EC", "DSA", "EdDSA", "RSASSA-PSS");
 
     /// The name that EncryptedPrivateKeyInfo gives to all of PKCS #5 version 2.
     private static final String PBES2 = "PBES2";
@@ -70,7 +70,7 @@ public final class Pem {
         return certificates;
     }
 
-    /// The one private key in `text`.
+    /// The one private key in `text`, in PKCS #8. Its content counts, whatever its label says.
     ///
     /// @param password of an encrypted key
     /// @param passwordSetting that has the password, for people
@@ -86,21 +86,24 @@ public final class Pem {
                             : "it has " + keys.size() + " private keys, and must have one");
         }
         Entry key = keys.getFirst();
-        return switch (key.label()) {
-            case PRIVATE_KEY -> decoded(new PKCS8EncodedKeySpec(key.content()));
-            case ENCRYPTED -> {
-                if (password == null) {
-                    throw new InvalidKeySpecException(
-                            "its private key is encrypted: set " + passwordSetting);
-                }
-                yield decoded(decrypted(key.content(), password, passwordSetting));
-            }
-            default ->
-                    throw new InvalidKeySpecException(
-                            "its key is a BEGIN "
-                                    + key.label()
-                                    + ", and must be in PKCS #8: openssl pkcs8 -topk8 converts it");
-        };
+        EncryptedPrivateKeyInfo encrypted = encrypted(key.content());
+        if (encrypted == null) {
+            return decoded(new PKCS8EncodedKeySpec(key.content()), key.label());
+        }
+        if (password == null) {
+            throw new InvalidKeySpecException(
+                    "its private key is encrypted: set " + passwordSetting);
+        }
+        return decoded(decrypted(encrypted, password, passwordSetting), PRIVATE_KEY);
+    }
+
+    /// Null if `content` is not an encrypted key.
+    private static @Nullable EncryptedPrivateKeyInfo encrypted(byte[] content) {
+        try {
+            return new EncryptedPrivateKeyInfo(content);
+        } catch (IOException _) {
+            return null;
+        }
     }
 
     private static List<Entry> entries(String text, String kind) {
@@ -126,14 +129,8 @@ public final class Pem {
     }
 
     private static PKCS8EncodedKeySpec decrypted(
-            byte[] content, Password password, Setting<?> passwordSetting)
+            EncryptedPrivateKeyInfo info, Password password, Setting<?> passwordSetting)
             throws GeneralSecurityException {
-        EncryptedPrivateKeyInfo info;
-        try {
-            info = new EncryptedPrivateKeyInfo(content);
-        } catch (IOException _) {
-            throw new InvalidKeySpecException("its private key is damaged");
-        }
         AlgorithmParameters parameters = info.getAlgParameters();
         // The parameters of version 2 name themselves as the JDK's ciphers are named.
         String algorithm =
@@ -157,13 +154,20 @@ public final class Pem {
         }
     }
 
-    private static PrivateKey decoded(PKCS8EncodedKeySpec spec) throws GeneralSecurityException {
+    private static PrivateKey decoded(PKCS8EncodedKeySpec spec, String label)
+            throws GeneralSecurityException {
         for (String algorithm : KEY_ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(spec);
             } catch (InvalidKeySpecException _) {
                 // A key of another algorithm.
             }
+        }
+        if (!label.equals(PRIVATE_KEY) && !label.equals("ENCRYPTED " + PRIVATE_KEY)) {
+            throw new InvalidKeySpecException(
+                    "its key is a BEGIN "
+                            + label
+                            + ", and must be in PKCS #8: openssl pkcs8 -topk8 converts it");
         }
         throw new InvalidKeySpecException(
                 "its private key is damaged, or none of " + String.join(", ", KEY_ALGORITHMS));

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// 4.3.1 SaslClientAuthenticator.
 ///
 /// @param service first part of the other node's principal; its host is the second
-record GssapiClient(KerberosLogin login, String service) implements ClientMechanism {
+/// @param isNative whether the native library finds the ticket, see [NativeGss]
+record GssapiClient(KerberosLogin login, String service, boolean isNative)
+        implements ClientMechanism {
     @Override
     public Exchange begin(String host) {
         return new Exchange() {
@@ -28,8 +30,7 @@ record GssapiClient(KerberosLogin login, String service) implements ClientMechan
                         return new Step.Done();
                     }
                     byte[] token =
-                            Subject.callAs(
-                                    login.subject(), () -> current.evaluateChallenge(challenge));
+                            Subject.callAs(subject(), () -> current.evaluateChallenge(challenge));
                     return new Step.Send(token == null ? new byte[0] : token);
                 } catch (CompletionException e) {
                     return new Step.GiveUp(
@@ -44,13 +45,17 @@ record GssapiClient(KerberosLogin login, String service) implements ClientMechan
         };
     }
 
+    private @Nullable Subject subject() {
+        return isNative ? null : login.subject();
+    }
+
     private SaslClient create(String host) {
         return Subject.callAs(
-                login.subject(),
+                subject(),
                 () ->
                         Sasl.createSaslClient(
                                 new String[] {GssapiSetup.MECHANISM},
-                                login.principal(),
+                                isNative ? null : login.principal(),
                                 service,
                                 HostNames.of(host),
                                 Map.of(),

@@ -4,6 +4,7 @@ import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.wire.Principal;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// 4.3.1 SaslServerAuthenticator. Clients have their whole names here: `alice@REALM`.
 ///
 /// @param principal whose tickets are taken: `service/host@REALM` or `service@REALM`
-record GssapiServer(KerberosLogin login, String principal) implements ServerMechanism {
+/// @param subjects supplies the Subject with the keys; null where the native library finds them
+record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
+        implements ServerMechanism {
     @Override
     public ServerExchange begin() {
         return new Exchange();
@@ -75,10 +78,15 @@ record GssapiServer(KerberosLogin login, String principal) implements ServerMech
         }
     }
 
+    /// The service of `principal`, followed by its host if it has one.
+    static String[] serviceAndHost(String principal) {
+        return principal.replaceFirst("@.*", "").split("/", 2);
+    }
+
     private SaslServer create() {
-        String[] serviceAndHost = principal.replaceFirst("@.*", "").split("/", 2);
+        String[] serviceAndHost = serviceAndHost(principal);
         return Subject.callAs(
-                login.subject(),
+                subjects.get(),
                 () ->
                         Sasl.createSaslServer(
                                 GssapiSetup.MECHANISM,

@@ -45,6 +45,9 @@ final class GssapiSetup implements AutoCloseable {
         KerberosConfig.check(disk);
         KerberosLogin login = login(listener, entries);
         String principal = login.principal();
+        if (principal != null && NativeGss.isEnabled()) {
+            return nativeServer(listener, login, principal);
+        }
         if (principal == null || !login.hasKey()) {
             throw new InvalidSettingException(
                     where(listener)
@@ -52,7 +55,26 @@ final class GssapiSetup implements AutoCloseable {
                             + " useKeyTab=true, storeKey=true, a principal, and a keyTab with its"
                             + " key");
         }
-        return new GssapiServer(login, principal);
+        return new GssapiServer(login::subject, principal);
+    }
+
+    private static ServerMechanism nativeServer(
+            String listener, KerberosLogin login, String principal) {
+        if (NativeGss.acceptorFailure(login.subject(), principal) == null) {
+            return new GssapiServer(login::subject, principal);
+        }
+        String failure = NativeGss.acceptorFailure(null, principal);
+        if (failure != null) {
+            throw new InvalidSettingException(
+                    where(listener)
+                            + " has no key of "
+                            + principal
+                            + " in the native GSS library, which ignores the option keyTab: set"
+                            + " the environment variable KRB5_KTNAME to the keytab ("
+                            + failure
+                            + ")");
+        }
+        return new GssapiServer(() -> null, principal);
     }
 
     /// How the clients of a listener get short names.
@@ -81,13 +103,14 @@ final class GssapiSetup implements AutoCloseable {
         String service = serviceName(listener, entries);
         KerberosConfig.check(disk);
         KerberosLogin login = login(listener, entries);
-        if (!login.hasTicket()) {
+        boolean isNative = NativeGss.isEnabled() && !NativeGss.canInitiate(login.subject());
+        if (!isNative && !login.hasTicket()) {
             throw new InvalidSettingException(
                     where(listener)
                             + " gives this node no ticket for its logins at other nodes: remove"
                             + " isInitiator=false from the login module");
         }
-        return new GssapiClient(login, service);
+        return new GssapiClient(login, service, isNative);
     }
 
     @Override

@@ -6,16 +6,13 @@ import dev.odradek.broker.config.Setting;
 import dev.odradek.broker.config.SslSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,6 +22,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// @param keys null where the node shows no certificate
 /// @param trusted whose certificates are accepted
 /// @param hasPlainKeys whether private keys can leave the JDK's key managers
+/// @param chains the certificate chain of each private key in the key store
 /// @param shown the certificates in the key store
 public record Credentials(
         TlsSettings settings,
         @Nullable KeyManagerFactory keys,
         TrustManagerFactory trusted,
         boolean hasPlainKeys,
+        List<List<X509Certificate>> chains,
         List<Shown> shown) {
 
     /// Any cipher will do for a look at a chain alone.
@@ -65,29 +65,50 @@ public record Credentials(
     /// @throws InvalidSettingException when they cannot, with one line that says what to do
     static Credentials read(TlsSettings settings, Use use, Disk disk, long nowMs) {
         settings.check();
-        var reader = new StoreReader(settings, disk);
+        Credentials credentials = load(settings, use, new StoreReader(settings, disk), nowMs);
+        new JdkEngines(credentials).check();
+        return credentials;
+    }
+
+    private static Credentials load(TlsSettings settings, Use use, StoreReader reader, long nowMs) {
         StoreReader.Keys keys = reader.keys();
-        if (keys == null && use.serves()) {
+        KeyManagerFactory keyManagers = keyManagerFactory(settings);
+        boolean needsKeyStore = TlsSettings.isStandard(keyManagers.getProvider());
+        if (keys == null && needsKeyStore && use.serves()) {
             throw settings.refusal(
                     SslSettings.SSL_KEYSTORE_LOCATION,
                     "it is not set, and a listener that speaks TLS needs a key and a certificate");
         }
-        boolean accepts = use.connects() || settings.clientAuth() != TlsSettings.ClientAuth.NONE;
-        TrustManagerFactory trusted = trustManagers(settings, reader.trusted(), accepts);
+        TlsSettings.ClientAuth clientAuth =
+                use.serves() ? settings.clientAuth() : TlsSettings.ClientAuth.NONE;
+        TrustManagerFactory trusted =
+                trustManagers(
+                        settings,
+                        reader.trusted(
+                                use.connects() || clientAuth == TlsSettings.ClientAuth.REQUIRED),
+                        use.connects() || clientAuth != TlsSettings.ClientAuth.NONE);
         if (keys == null) {
-            return new Credentials(settings, null, trusted, true, List.of());
+            return new Credentials(
+                    settings,
+                    needsKeyStore ? null : withoutStore(settings, keyManagers),
+                    trusted,
+                    true,
+                    List.of(),
+                    List.of());
         }
         try {
-            boolean plain = checkKeys(settings, keys, nowMs);
+            boolean plain = KeyChecks.check(settings, keys, nowMs);
+            keyManagers.init(keys.store(), keys.password());
             var credentials =
                     new Credentials(
                             settings,
-                            keyManagers(settings, keys),
+                            keyManagers,
                             trusted,
                             plain,
+                            chains(keys.store()),
                             shown(keys.store()));
             if (use.serves() && use.amongBrokers()) {
-                credentials.checkTrustsItself(keys);
+                credentials.checkTrustsItself();
             }
             return credentials;
         } catch (UnrecoverableKeyException _) {
@@ -103,18 +124,26 @@ public record Credentials(
         }
     }
 
-    private static KeyManagerFactory keyManagers(TlsSettings settings, StoreReader.Keys keys)
-            throws GeneralSecurityException {
+    private static KeyManagerFactory keyManagerFactory(TlsSettings settings) {
         Setting<String> setting = SslSettings.SSL_KEYMANAGER_ALGORITHM;
-        KeyManagerFactory factory;
         try {
-            factory = KeyManagerFactory.getInstance(settings.get(setting));
+            return KeyManagerFactory.getInstance(settings.get(setting));
         } catch (GeneralSecurityException _) {
             throw settings.refusal(
                     setting, "this JVM has no such algorithm; SunX509 and PKIX are usual");
         }
-        factory.init(keys.store(), keys.password());
-        return factory;
+    }
+
+    /// A custom key manager may obtain its keys elsewhere, as that of SPIFFE does.
+    private static KeyManagerFactory withoutStore(TlsSettings settings, KeyManagerFactory factory) {
+        try {
+            factory.init(null, null);
+            return factory;
+        } catch (GeneralSecurityException e) {
+            throw settings.refusal(
+                    SslSettings.SSL_KEYMANAGER_ALGORITHM,
+                    "it failed without ssl.keystore.location: " + e.getMessage());
+        }
     }
 
     /// @param accepts whether anybody's certificate is looked at; otherwise the many that the JVM
@@ -137,73 +166,16 @@ public record Credentials(
         }
     }
 
-    /// @return whether all keys can be had as they are
-    private static boolean checkKeys(TlsSettings settings, StoreReader.Keys keys, long nowMs)
+    private static List<List<X509Certificate>> chains(KeyStore store)
             throws GeneralSecurityException {
-        boolean plain = true;
-        boolean any = false;
-        String fault = "it has no private key with a certificate";
-        for (String alias : Collections.list(keys.store().aliases())) {
-            Key key =
-                    keys.store().isKeyEntry(alias)
-                            ? keys.store().getKey(alias, keys.password())
-                            : null;
-            if (key instanceof PrivateKey own
-                    && keys.store().getCertificate(alias) instanceof X509Certificate certificate) {
-                plain &= own.getEncoded() != null;
-                String found = fault(own, certificate, nowMs);
-                any |= found == null;
-                fault = found == null ? fault : found;
+        List<List<X509Certificate>> chains = new ArrayList<>();
+        for (String alias : Collections.list(store.aliases())) {
+            Certificate[] chain = store.getCertificateChain(alias);
+            if (chain != null && chain.length > 0) {
+                chains.add(Arrays.stream(chain).map(X509Certificate.class::cast).toList());
             }
         }
-        if (!any) {
-            throw settings.refusal(keys.source(), fault);
-        }
-        return plain;
-    }
-
-    private static @Nullable String fault(PrivateKey key, X509Certificate certificate, long nowMs)
-            throws GeneralSecurityException {
-        String subject = "the certificate of " + certificate.getSubjectX500Principal().getName();
-        Instant now = Instant.ofEpochMilli(nowMs);
-        if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            return subject
-                    + " expired at "
-                    + certificate.getNotAfter().toInstant()
-                    + ": put a new one there";
-        }
-        if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            return subject
-                    + " is valid only from "
-                    + certificate.getNotBefore().toInstant()
-                    + ": check it and this machine's clock";
-        }
-        return isPair(key, certificate)
-                ? null
-                : subject
-                        + " belongs to another private key: put the two that belong together there";
-    }
-
-    private static boolean isPair(PrivateKey key, X509Certificate certificate)
-            throws GeneralSecurityException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> null;
-                };
-        if (algorithm == null
-                || !certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm())) {
-            return algorithm == null;
-        }
-        byte[] text = {1, 2, 3};
-        Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(key);
-        signature.update(text);
-        byte[] signed = signature.sign();
-        signature.initVerify(certificate.getPublicKey());
-        signature.update(text);
-        return signature.verify(signed);
+        return chains;
     }
 
     private static List<Shown> shown(KeyStore store) throws GeneralSecurityException {
@@ -217,35 +189,57 @@ public record Credentials(
     }
 
     /// Brokers show each other what they show to clients, and trust each other by the same store.
-    private void checkTrustsItself(StoreReader.Keys keys) throws GeneralSecurityException {
-        for (TrustManager manager : trusted.getTrustManagers()) {
-            for (Shown each : shown) {
-                if (manager instanceof X509TrustManager judge
-                        && keys.store().isKeyEntry(each.alias())) {
-                    checkTrusts(judge, chain(keys.store().getCertificateChain(each.alias())));
+    /// Of several keys, they need only one.
+    private void checkTrustsItself() {
+        String rejection = null;
+        for (List<X509Certificate> chain : chains) {
+            rejection = rejection(chain.toArray(X509Certificate[]::new));
+            if (rejection == null) {
+                return;
+            }
+        }
+        throw settings.refusal(
+                SslSettings.SSL_TRUSTSTORE_LOCATION,
+                "brokers reach each other there, and it does not trust this broker's own"
+                        + " certificate ("
+                        + rejection
+                        + "): add its issuer");
+    }
+
+    /// Why another broker would reject `chain`; null if it would not.
+    private @Nullable String rejection(X509Certificate[] chain) {
+        try {
+            for (TrustManager manager : trusted.getTrustManagers()) {
+                if (manager instanceof X509TrustManager trust) {
+                    trust.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+                    if (settings.clientAuth() != TlsSettings.ClientAuth.NONE) {
+                        trust.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+                    }
                 }
             }
-        }
-    }
-
-    private static X509Certificate[] chain(Certificate[] chain) {
-        return List.of(chain).toArray(new X509Certificate[0]);
-    }
-
-    private void checkTrusts(X509TrustManager judge, X509Certificate[] chain) {
-        try {
-            judge.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
-            if (settings.clientAuth() != TlsSettings.ClientAuth.NONE) {
-                judge.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
-            }
+            return null;
         } catch (CertificateException e) {
-            throw settings.refusal(
-                    SslSettings.SSL_TRUSTSTORE_LOCATION,
-                    "brokers reach each other there, and it does not trust this broker's own"
-                            + " certificate ("
-                            + e.getMessage()
-                            + "): add its issuer");
+            return String.valueOf(e.getMessage());
         }
+    }
+
+    /// Whether the key manager, if there is one, is the JDK's own.
+    public boolean hasStandardKeyManager() {
+        return keys == null || TlsSettings.isStandard(keys.getProvider());
+    }
+
+    /// The trust manager if it is the JDK's own. Null for a custom one, which may stop trusting a
+    /// peer at any time.
+    public @Nullable X509ExtendedTrustManager standardTrustManager() {
+        return TlsSettings.isStandard(trusted.getProvider())
+                        && trusted.getTrustManagers()[0] instanceof X509ExtendedTrustManager trust
+                ? trust
+                : null;
+    }
+
+    /// Whether the JDK's trust manager consults CRLs or OCSP responders.
+    public static boolean isRevocationChecked() {
+        return Boolean.getBoolean("com.sun.net.ssl.checkRevocation");
     }
 
     /// Checks that clients who know this node by `before` will know it by these credentials.

@@ -17,6 +17,8 @@ import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the key store and the trust store of a listener, from files or from the properties. What
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// Source: Kafka DefaultSslEngineFactory.
 final class StoreReader {
     private static final String PEM = "PEM";
+
+    /// Types whose content is in the file. Others, such as PKCS11, need a location only formally.
+    private static final Set<String> FILE_TYPES = Set.of(PEM, "JKS", "JCEKS", "PKCS12");
 
     /// Of stores that only this process sees.
     private static final String IN_MEMORY = "JKS";
@@ -97,7 +102,9 @@ final class StoreReader {
     }
 
     /// The certificates that are trusted; null where no trust store is set.
-    @Nullable KeyStore trusted() {
+    ///
+    /// @param isNeeded whether no connection can succeed with an empty store
+    @Nullable KeyStore trusted(boolean isNeeded) {
         Password certificates = settings.get(SslSettings.SSL_TRUSTSTORE_CERTIFICATES);
         if (certificates != null) {
             inPropertiesOnly(SslSettings.SSL_TRUSTSTORE_CERTIFICATES, TRUSTED);
@@ -114,7 +121,7 @@ final class StoreReader {
         }
         KeyStore store = open(TRUSTED, location);
         try {
-            if (store.size() == 0) {
+            if (isNeeded && store.size() == 0) {
                 throw settings.refusal(
                         TRUSTED.location(),
                         settings.get(TRUSTED.password()) == null
@@ -195,7 +202,11 @@ final class StoreReader {
 
     private byte[] read(Names names, String location) {
         Path path = LocalPath.of(location, "configuration " + names.location());
+        String type = settings.get(names.type()).toUpperCase(Locale.ROOT);
         try {
+            if (!FILE_TYPES.contains(type) && disk.exists(path) && disk.sizeBytes(path) == 0) {
+                return new byte[0];
+            }
             return SmallFile.read(disk, path);
         } catch (IOException e) {
             throw settings.refusal(names.location(), String.valueOf(e.getMessage()));
@@ -210,7 +221,8 @@ final class StoreReader {
             store = KeyStore.getInstance(settings.get(names.type()));
         } catch (GeneralSecurityException _) {
             throw settings.refusal(
-                    names.type(), "this JVM has no such type; it must be JKS, PKCS12 or PEM");
+                    names.type(),
+                    "this JVM has no such type; use JKS, PKCS12 or PEM, or add its provider to java.security");
         }
         try {
             store.load(

@@ -31,8 +31,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
     private static final String DEFAULT_ENGINES =
             "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
 
-    /// Those that a running listener takes over.
-    private static final List<Setting<?>> STORES =
+    /// Settings that a running listener applies to new connections.
+    private static final List<Setting<?>> RECONFIGURABLE =
             List.of(
                     SslSettings.SSL_KEYSTORE_TYPE,
                     SslSettings.SSL_KEYSTORE_LOCATION,
@@ -43,7 +43,16 @@ public record TlsSettings(BrokerConfig config, String listener) {
                     SslSettings.SSL_TRUSTSTORE_TYPE,
                     SslSettings.SSL_TRUSTSTORE_LOCATION,
                     SslSettings.SSL_TRUSTSTORE_PASSWORD,
-                    SslSettings.SSL_TRUSTSTORE_CERTIFICATES);
+                    SslSettings.SSL_TRUSTSTORE_CERTIFICATES,
+                    SslSettings.SSL_PROTOCOL,
+                    SslSettings.SSL_PROVIDER,
+                    SslSettings.SSL_ENABLED_PROTOCOLS,
+                    SslSettings.SSL_CIPHER_SUITES,
+                    SslSettings.SSL_KEYMANAGER_ALGORITHM,
+                    SslSettings.SSL_TRUSTMANAGER_ALGORITHM,
+                    SslSettings.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM,
+                    SslSettings.SSL_SECURE_RANDOM_IMPLEMENTATION,
+                    SslSettings.SSL_ENGINE_FACTORY_CLASS);
 
     /// Whether a client shows a certificate.
     public enum ClientAuth {
@@ -56,11 +65,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return config.getForListener(listener, setting);
     }
 
-    /// What the stores are read from: their settings, and the stamps of their files. Equal as long
-    /// as there is nothing new to read.
+    /// The inputs of [Credentials]: settings, and the stamps of the stores' files. Equal as long as
+    /// there is nothing new to read.
     List<@Nullable Object> sources(Disk disk) {
         List<@Nullable Object> sources = new ArrayList<>();
-        STORES.forEach(setting -> sources.add(get(setting)));
+        RECONFIGURABLE.forEach(setting -> sources.add(get(setting)));
+        sources.add(clientAuth());
         sources.add(stamp(disk, get(SslSettings.SSL_KEYSTORE_LOCATION)));
         sources.add(stamp(disk, get(SslSettings.SSL_TRUSTSTORE_LOCATION)));
         return sources;
@@ -108,14 +118,6 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return algorithm.isBlank() ? null : algorithm;
     }
 
-    /// TLS versions to offer, by their JDK names; at least one.
-    public List<String> protocols() {
-        List<String> enabled = get(SslSettings.SSL_ENABLED_PROTOCOLS);
-        return enabled.isEmpty()
-                ? List.of(context().getDefaultSSLParameters().getProtocols())
-                : enabled;
-    }
-
     /// Cipher suites to offer, by their JDK names; empty for those of the engine.
     public List<String> cipherSuites() {
         return get(SslSettings.SSL_CIPHER_SUITES);
@@ -149,6 +151,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
     /// @throws InvalidSettingException when a setting is there that nothing acts on, or none that
     ///   this JVM knows
     void check() {
+        if (hasOwnEngines()) {
+            throw refusal(
+                    SslSettings.SSL_ENGINE_FACTORY_CLASS,
+                    "a running listener cannot change its engine factory: set it in the properties"
+                            + " file and restart the node");
+        }
         context();
     }
 
@@ -158,12 +166,21 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return factory != null && !factory.equals(DEFAULT_ENGINES);
     }
 
-    /// Whether the JVM has security providers of the user's, which are there to be used.
-    public boolean hasOwnProviders() {
-        return config.get(SecuritySettings.SECURITY_PROVIDERS) != null;
+    /// Whether TLS and its random numbers are left to the JDK's own providers.
+    public boolean usesStandardProviders() {
+        return config.get(SecuritySettings.SECURITY_PROVIDERS) == null
+                && provider() == null
+                && random() == null
+                && isStandard(context().getProvider());
     }
 
-    private SSLContext context() {
+    /// Whether `provider` is the JDK's own provider of TLS.
+    static boolean isStandard(Provider provider) {
+        return provider.getName().equals("SunJSSE");
+    }
+
+    /// A new context, not yet initialized.
+    SSLContext context() {
         String protocol = get(SslSettings.SSL_PROTOCOL);
         Provider provider = provider();
         try {

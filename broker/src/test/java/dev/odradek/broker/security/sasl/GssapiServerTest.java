@@ -42,7 +42,7 @@ class GssapiServerTest {
         var tickets = new UserLogins.Tickets();
         Security.insertProviderAt(tickets, 1);
         try {
-            ServerExchange exchange = new GssapiServer(login, "kafka/node1@HOME").begin();
+            ServerExchange exchange = new GssapiServer(login::subject, "kafka/node1@HOME").begin();
             var verdict = exchange.next("ann@HOME".getBytes(StandardCharsets.UTF_8));
 
             assertThat(((ServerExchange.Accepted) verdict).principal())
