@@ -197,6 +197,39 @@ class GssapiIT {
         assertThat(ClientRelease.CURRENT.run("Produce", task)).containsEntry("acknowledged", "2");
     }
 
+    /// The nodes also authenticate to each other, with the library's client keytab.
+    @Test
+    void authenticatesWithTheNativeLibrary() {
+        String service = "native/" + Kdc.host();
+        Path key = kdc.add(service, DAY);
+        var settings = new HashMap<String, String>();
+        settings.put(
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_PLAINTEXT,BROKERS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
+        settings.put("sasl.kerberos.service.name", "native");
+        for (String listener : List.of("plaintext", "brokers", "controller")) {
+            settings.put(jaasSetting(listener), jaas(service, key, ""));
+        }
+        try (Cluster cluster = Cluster.create("gssapi-native", Shape.combined(2), settings)) {
+            for (var member : cluster.members()) {
+                Node each = member.node();
+                kdc.environment().forEach(each::environment);
+                each.environment("KRB5_KTNAME", key.toString())
+                        .environment("KRB5_CLIENT_KTNAME", key.toString())
+                        .environment("KRB5CCNAME", "MEMORY:node")
+                        .environment("KRB5RCACHEDIR", each.directory().toString())
+                        .environment(
+                                OPTIONS,
+                                javaOptions(kdc.configuration())
+                                        + " -Dsun.security.jgss.native=true"
+                                        + " -Dsun.security.jgss.lib=libgssapi_krb5.so.2");
+            }
+            cluster.of(Kind.ODRADEK, Kind.ODRADEK).format().start();
+
+            assertThat(produce(cluster.bootstrap(), "native", "alice", alice)).isEqualTo("1");
+        }
+    }
+
     @Test
     void aNodeThatCannotLogInDoesNotStart() {
         Node refused = Node.create("gssapi-refused", Map.of()).format(KIND);

@@ -1,5 +1,7 @@
 package dev.odradek.broker.security.tls;
 
+import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.security.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,10 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -20,22 +20,27 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.security.auth.x500.X500Principal;
 
-/// Issues certificates for tests, in X.509 as RFC 5280 writes it, with keys on the curve P-256.
+/// Issues certificates for tests, in X.509 as RFC 5280 writes it. Keys are P-256 by default.
 public final class TestAuthority {
     private static final AtomicInteger serials = new AtomicInteger(1);
-    private static final byte[] ECDSA_WITH_SHA256 =
-            der(0x30, der(0x06, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
 
+    private final TestKey type;
     private final X500Principal name;
     private final KeyPair keys;
     private final X509Certificate certificate;
 
     public TestAuthority(String subject) {
+        this(subject, TestKey.P_256);
+    }
+
+    public TestAuthority(String subject, TestKey type) {
+        this.type = type;
         name = new X500Principal(subject);
-        keys = newKeys();
+        keys = type.generate();
         Instant now = Instant.now();
         certificate =
                 certificate(
@@ -49,8 +54,42 @@ public final class TestAuthority {
                                 der(0x04, der(0x30, der(0x01, 0xff)))));
     }
 
+    private TestAuthority(TestAuthority same, TestKey type) {
+        this.type = type;
+        name = same.name;
+        keys = same.keys;
+        certificate = same.certificate;
+    }
+
+    /// This authority with another signature algorithm for its key.
+    public TestAuthority signingWith(TestKey algorithm) {
+        return new TestAuthority(this, algorithm);
+    }
+
+    /// A store with several keys, all under `password`.
+    public static KeyStore keyStore(List<Issued> entries, String password)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        for (Issued entry : entries) {
+            store.setKeyEntry(
+                    "key" + store.size(),
+                    entry.key(),
+                    password.toCharArray(),
+                    new X509Certificate[] {entry.certificate()});
+        }
+        return store;
+    }
+
     /// A key with its certificate.
     public record Issued(PrivateKey key, X509Certificate certificate) {
+        public static Issued parse(String keyPem, String certificatePem)
+                throws GeneralSecurityException {
+            return new Issued(
+                    Pem.privateKey(keyPem, null, SslSettings.SSL_KEY_PASSWORD),
+                    (X509Certificate) Pem.certificates(certificatePem).getFirst());
+        }
+
         /// Writes both into a store whose only password is `password`.
         public Path write(Path file, String type, String password) {
             try {
@@ -75,13 +114,57 @@ public final class TestAuthority {
 
     /// A certificate for this host, valid for some days.
     public Issued issue(String subject) {
+        return issue(subject, TestKey.P_256);
+    }
+
+    public Issued issue(String subject, TestKey key) {
         Instant now = Instant.now();
         return issue(
-                subject, now.minus(2, ChronoUnit.DAYS), now.plus(2, ChronoUnit.DAYS), "localhost");
+                subject,
+                key,
+                now.minus(2, ChronoUnit.DAYS),
+                now.plus(2, ChronoUnit.DAYS),
+                "localhost");
+    }
+
+    /// A certificate whose CRL distribution point is `url`.
+    public Issued issueRevocable(String subject, String url) {
+        KeyPair own = TestKey.P_256.generate();
+        byte[] point = der(0xa0, der(0xa0, der(0x86, url.getBytes(StandardCharsets.US_ASCII))));
+        Instant now = Instant.now();
+        return new Issued(
+                own.getPrivate(),
+                certificate(
+                        new X500Principal(subject),
+                        own,
+                        now.minus(2, ChronoUnit.DAYS),
+                        now.plus(2, ChronoUnit.DAYS),
+                        der(
+                                0x30,
+                                der(0x06, 0x55, 0x1d, 0x1f),
+                                der(0x04, der(0x30, der(0x30, point))))));
+    }
+
+    /// A current CRL that lists `revoked`, in DER.
+    public byte[] revoke(Issued revoked) throws GeneralSecurityException {
+        Instant yesterday = Instant.now().minus(1, ChronoUnit.DAYS);
+        byte[] serial = der(0x02, revoked.certificate().getSerialNumber().toByteArray());
+        return signed(
+                der(
+                        0x30,
+                        type.signatureIdentifier(),
+                        name.getEncoded(),
+                        time(yesterday),
+                        time(yesterday.plus(2, ChronoUnit.DAYS)),
+                        der(0x30, der(0x30, serial, time(yesterday)))));
     }
 
     public Issued issue(String subject, Instant from, Instant until, String host) {
-        KeyPair own = newKeys();
+        return issue(subject, TestKey.P_256, from, until, host);
+    }
+
+    private Issued issue(String subject, TestKey key, Instant from, Instant until, String host) {
+        KeyPair own = key.generate();
         byte[] name = der(0x82, host.getBytes(StandardCharsets.US_ASCII));
         byte[] names =
                 host.equals("localhost")
@@ -143,14 +226,12 @@ public final class TestAuthority {
                 + "-----\n";
     }
 
-    private static KeyPair newKeys() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(256);
-            return generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
-        }
+    private byte[] signed(byte[] content) throws GeneralSecurityException {
+        return der(
+                0x30,
+                content,
+                type.signatureIdentifier(),
+                der(0x03, new byte[] {0}, type.sign(keys.getPrivate(), content)));
     }
 
     private X509Certificate certificate(
@@ -160,25 +241,16 @@ public final class TestAuthority {
                         0x30,
                         der(0xa0, der(0x02, 2)),
                         der(0x02, 1, serials.getAndIncrement()),
-                        ECDSA_WITH_SHA256,
+                        type.signatureIdentifier(),
                         name.getEncoded(),
                         der(0x30, time(from), time(until)),
                         subject.getEncoded(),
                         own.getPublic().getEncoded(),
                         der(0xa3, der(0x30, extension)));
         try {
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(keys.getPrivate());
-            signature.update(content);
-            byte[] whole =
-                    der(
-                            0x30,
-                            content,
-                            ECDSA_WITH_SHA256,
-                            der(0x03, new byte[] {0}, signature.sign()));
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(whole));
+                            .generateCertificate(new ByteArrayInputStream(signed(content)));
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }

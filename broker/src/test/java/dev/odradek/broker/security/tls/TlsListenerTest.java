@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Stores of each kind, what is wrong with them, and what replaces them at run time.
@@ -271,6 +273,64 @@ class TlsListenerTest {
                 written(new TestAuthority("CN=Somebody").issue("CN=node1")),
                 "ssl.truststore.location",
                 "does not trust this broker's own certificate");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY"})
+    void readsPkcs8UnderAnyLabel(String label) throws Exception {
+        for (byte[] key : List.of(node.key().getEncoded(), encrypted(node.key()))) {
+            Map<String, String> ssl =
+                    inProperties(
+                            TestAuthority.pem(label, key), node.certificatePem(), authority.pem());
+
+            assertShows(open(AMONG_BROKERS, with(ssl, "ssl.key.password", SECRET)), node);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RSA", "RSA_PSS", "P_521", "ED25519"})
+    void rejectsAKeyOfAnotherCertificate(TestKey type) {
+        String key = authority.issue("CN=other", type).keyPem();
+        for (TestAuthority.Issued certified : List.of(node, authority.issue("CN=node1", type))) {
+            assertRefused(
+                    inProperties(key, certified.certificatePem(), authority.pem()),
+                    "belongs to another private key");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JKS", "PKCS12"})
+    void acceptsAnEmptyTrustStoreUnlessItIsNeeded(String type) throws Exception {
+        Map<String, String> ssl = written(type);
+        KeyStore empty = KeyStore.getInstance(type);
+        empty.load(null, null);
+        try (var out = Files.newOutputStream(file("trust"))) {
+            empty.store(out, SECRET.toCharArray());
+        }
+
+        assertShows(open(SERVES, ssl), node);
+        assertShows(open(SERVES, with(ssl, "ssl.client.auth", "requested")), node);
+        assertThatThrownBy(() -> open(SERVES, with(ssl, "ssl.client.auth", "required")))
+                .hasMessageContaining("it has no certificate");
+        assertRefused(ssl, "ssl.truststore.location", "it has no certificate");
+    }
+
+    @Test
+    void rejectsProtocolsAndSuitesThatCannotBeUsed() {
+        Map<String, String> ssl = written("JKS");
+        TlsListener listener = open(AMONG_BROKERS, ssl);
+        Map.of(
+                        "ssl.enabled.protocols", List.of("TLSv9", "SSLv3"),
+                        "ssl.cipher.suites", List.of("TLS_NONE", "TLS_RSA_WITH_NULL_SHA256"),
+                        "ssl.engine.factory.class", List.of("org.example.Engines"))
+                .forEach((name, values) -> {
+                    for (String value : values) {
+                        assertRefused(with(ssl, name, value), name);
+                        assertThatThrownBy(() -> listener.check(config(with(ssl, name, value))))
+                                .hasMessageContaining(name);
+                    }
+                });
     }
 
     @Test
