@@ -68,8 +68,8 @@ final class KeyChecks {
 
     private static boolean isPair(PrivateKey key, PublicKey certified)
             throws GeneralSecurityException {
-        if (key instanceof RSAKey own && certified instanceof RSAKey other) {
-            return own.getModulus().equals(other.getModulus());
+        if (key instanceof RSAKey own) {
+            return certified instanceof RSAKey other && own.getModulus().equals(other.getModulus());
         }
         String algorithm =
                 switch (key.getAlgorithm()) {
