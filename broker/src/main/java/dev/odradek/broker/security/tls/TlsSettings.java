@@ -118,6 +118,14 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return algorithm.isBlank() ? null : algorithm;
     }
 
+    /// TLS versions to offer, by their JDK names; at least one.
+    public List<String> protocols() {
+        List<String> enabled = get(SslSettings.SSL_ENABLED_PROTOCOLS);
+        return enabled.isEmpty()
+                ? List.of(context().getDefaultSSLParameters().getProtocols())
+                : enabled;
+    }
+
     /// Cipher suites to offer, by their JDK names; empty for those of the engine.
     public List<String> cipherSuites() {
         return get(SslSettings.SSL_CIPHER_SUITES);
