@@ -27,7 +27,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -174,7 +173,7 @@ public final class Main {
         logWarnings.forEach(log::warn);
         config.startWarnings().forEach(log::warn);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
-        releaseStartScript();
+        releaseStartScript(disk);
         closesOnExit = true;
         await(server.start());
         log.info("Kafka Server started");
@@ -189,13 +188,13 @@ public final class Main {
 
     /// Lets `kafka-server-start.sh -daemon` return: the node holds its directories and ports. The
     /// script must not wait for more, because the rest of the quorum may be started after it.
-    private static void releaseStartScript() {
+    private static void releaseStartScript(RealDisk disk) {
         String marker = System.getProperty(START_MARKER_PROPERTY);
         if (marker == null) {
             return;
         }
         try {
-            Files.deleteIfExists(Path.of(marker));
+            disk.delete(Path.of(marker));
         } catch (IOException e) {
             log.warn(
                     "Failed to delete {}; the start script returns later: {}",
