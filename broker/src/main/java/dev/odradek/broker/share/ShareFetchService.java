@@ -312,8 +312,8 @@ public final class ShareFetchService {
                 case PartitionLookup.NotHere(ErrorCode reason) -> error = reason;
             }
         }
-        if (source != null && isNew) {
-            source.verify();
+        if (source != null) {
+            source.verify(isNew);
         }
         return new SharedRead(wanted, source, error);
     }

@@ -45,6 +45,9 @@ final class SharePartition implements PartitionListener {
     private static final Logger log = LoggerFactory.getLogger(SharePartition.class);
     private static final FailureLog failures = new FailureLog(log);
 
+    /// The state is verified if the share coordinator has not confirmed it for this long.
+    static final long VERIFY_INTERVAL_MS = 10_000;
+
     private final String groupId;
     private final Partition partition;
     private final int leaderEpoch;
@@ -57,8 +60,11 @@ final class SharePartition implements PartitionListener {
 
     private @Nullable InFlightRecords records;
     private StoredState stored = StoredState.NONE;
-    // No new turn is given while the state is compared with the share coordinator's.
+    // Monotonic time of the last load, verification or successful write.
+    private volatile long confirmedMs;
     private boolean isVerifying;
+    // Whether turns wait for the verification in flight.
+    private boolean isSuspended;
     // Read without the monitor by those who only want to know whether to go on.
     private volatile ErrorCode ended = ErrorCode.NONE;
 
@@ -207,6 +213,7 @@ final class SharePartition implements PartitionListener {
                 records = null;
             }
             stored = StoredState.of(read);
+            confirmedMs = context.clock().monotonicMs();
             next = nextTurn();
         }
         if (records == null) {
@@ -221,12 +228,22 @@ final class SharePartition implements PartitionListener {
     }
 
     /// Ends this share-partition if its state was reset or deleted since it was loaded. Leaders are
-    /// not notified of that, and the session of a member that has left the group can keep the old
-    /// state in memory.
-    void verify() {
+    /// not notified of that, and a member that leaves the group can keep its session, and with it
+    /// the old state in memory. A write would be fenced, but an idle partition has none.
+    ///
+    /// @param isNewReader whether a session has added the partition. Then the state is verified
+    ///   before the next delivery; otherwise in the background, and only when that is due.
+    void verify(boolean isNewReader) {
+        if (!isNewReader && context.clock().monotonicMs() - confirmedMs < VERIFY_INTERVAL_MS) {
+            return;
+        }
         StoredState expected;
         synchronized (this) {
-            if (records == null || isVerifying || ended != ErrorCode.NONE) {
+            if (records == null || ended != ErrorCode.NONE) {
+                return;
+            }
+            isSuspended |= isNewReader;
+            if (isVerifying) {
                 return;
             }
             isVerifying = true;
@@ -251,6 +268,8 @@ final class SharePartition implements PartitionListener {
         ShareReader next;
         synchronized (this) {
             isVerifying = false;
+            isSuspended = false;
+            confirmedMs = context.clock().monotonicMs();
             next = nextTurn();
         }
         wake(next);
@@ -267,7 +286,7 @@ final class SharePartition implements PartitionListener {
     /// Asks for a turn.
     synchronized Admission turn(ShareReader reader) {
         InFlightRecords inFlight = records;
-        if (inFlight == null || (!reader.equals(reading) && (reading != null || isVerifying))) {
+        if (inFlight == null || (!reader.equals(reading) && (reading != null || isSuspended))) {
             return NoTurn.CLOSED;
         }
         if (!hasMore()) {
@@ -358,7 +377,7 @@ final class SharePartition implements PartitionListener {
     ///
     /// @return who is to be told; null when there is nobody
     private @Nullable ShareReader nextTurn() {
-        if (reading != null || isVerifying || waiting.isEmpty() || !hasMore()) {
+        if (reading != null || isSuspended || waiting.isEmpty() || !hasMore()) {
             isAwaited = !waiting.isEmpty();
             return null;
         }
@@ -510,6 +529,7 @@ final class SharePartition implements PartitionListener {
             isWriting = false;
             if (error == ErrorCode.NONE) {
                 stored = stored.after(request);
+                confirmedMs = context.clock().monotonicMs();
             }
             if (records != null) {
                 ShareFetchConfig config = config();

@@ -368,6 +368,23 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void continuingSessionSeesResetOfIdlePartition() {
+        append(batch("a", "b"));
+        ShareMember member = member("m1");
+        now(member.fetch(wanting(10, 500)));
+        member.acknowledge(0, 1, ACCEPT);
+        tasks.runDue();
+        states.initialize(1, 1);
+        assertThat(now(member.fetch(wanting(10, 0))).responses()).isEmpty();
+
+        tasks.runForMs(SharePartition.VERIFY_INTERVAL_MS);
+
+        assertThat(data(now(member.fetch(wanting(10, 500)))).errorCode())
+                .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("1-1/1");
+    }
+
+    @Test
     void newMemberGetsRecordsWhenStateCannotBeVerified() {
         append(batch("a"));
         append(batch("b"));

@@ -46,6 +46,8 @@ final class ShareGroupSchedule {
     private final ShareFetchService service;
     private final List<Player> players = new ArrayList<>();
     private final ShareHistory history = new ShareHistory("the group", LOCK_MS, DELIVERIES);
+    // False in half of the runs, because a deletion can hide a skipped record.
+    private final boolean deletesRecords;
     private boolean isCalm;
     private int leaderEpoch;
     private int joined;
@@ -68,12 +70,13 @@ final class ShareGroupSchedule {
     ShareGroupSchedule(long seed, Path directory) {
         this.random = new Random(seed);
         this.tasks = new SimTasks(clock, random);
+        this.deletesRecords = random.nextBoolean();
         this.logs = new TestLogs(directory);
         this.partition = logs.led(0);
         TaskQueue coordinator = tasks.queue("coordinator", 10_000);
-        String offsetReset = random.nextBoolean() ? "earliest" : "latest";
+        String offsetReset = random.nextInt(3) == 0 ? "earliest" : "latest";
         if (offsetReset.equals("earliest")) {
-            history.begun(0);
+            history.begun(() -> 0);
         }
         var config = new ShareFetchConfig(LOCK_MS, DELIVERIES, 100, offsetReset, false, true);
         this.service =
@@ -134,7 +137,11 @@ final class ShareGroupSchedule {
                 players.set(chosen, join());
             }
             case 7 -> changeLeader();
-            case 8 -> deleteRecords();
+            case 8 -> {
+                if (deletesRecords) {
+                    deleteRecords();
+                }
+            }
             default -> work(players.get(chosen));
         }
         tasks.runForMs(random.nextInt(30) == 0 ? LOCK_MS : random.nextInt(60));
@@ -203,7 +210,7 @@ final class ShareGroupSchedule {
         history.goesOn(player.member, player.askedMs);
         var data = ShareMember.data(response);
         if (!response.responses().isEmpty() && data.errorCode() == ErrorCode.NONE.code()) {
-            history.begun(
+            history.begun(() ->
                     data.acquiredRecords().isEmpty()
                             ? partition.log().highWatermark()
                             : data.acquiredRecords().getFirst().firstOffset());

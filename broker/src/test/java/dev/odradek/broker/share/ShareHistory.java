@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the members of a share group were given of a partition and what they have made of it, and
@@ -106,10 +107,10 @@ public final class ShareHistory {
 
     /// The group has its start offset, which is at most `startOffsetMax`. Only the first call
     /// counts: the start offset must not be chosen again.
-    public void begun(long startOffsetMax) {
+    public void begun(LongSupplier startOffsetMax) {
         if (!hasBegun) {
             hasBegun = true;
-            firstOpen = Math.max(firstOpen, startOffsetMax);
+            firstOpen = Math.max(firstOpen, startOffsetMax.getAsLong());
         }
     }
 

@@ -39,6 +39,7 @@ final class ClusterAdmin {
     private final boolean losesNothing;
     private final Consumer<TopicPartition> onPartition;
     private final Map<String, Integer> partitionCounts = new TreeMap<>();
+    private final Map<String, Integer> requestedCounts = new TreeMap<>();
     private Consumer<String> notes = _ -> {};
     private boolean over;
     private int passing;
@@ -70,8 +71,15 @@ final class ClusterAdmin {
         return partitionCounts.size();
     }
 
+    /// An upper bound of a topic's partition count: a request without a response may have
+    /// succeeded.
+    int partitionsRequested(String name) {
+        return requestedCounts.getOrDefault(name, 0);
+    }
+
     /// Makes a topic, trying until that is done.
     void createTopic(String name, int partitionCount) {
+        requestedCounts.merge(name, partitionCount, Math::max);
         var topic =
                 new CreateTopicsRequest.CreatableTopic()
                         .name(name)
@@ -178,6 +186,7 @@ final class ClusterAdmin {
         if (count > PARTITIONS_MAX) {
             return;
         }
+        requestedCounts.merge(name, count, Math::max);
         notes.accept("admin: " + name + " gets " + count + " partitions");
         client.send(
                 client.any(),

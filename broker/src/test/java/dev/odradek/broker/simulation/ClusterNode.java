@@ -79,8 +79,7 @@ final class ClusterNode {
     ///
     /// @param transactionVersion the level of `transaction.version`
     /// @param servesGroups whether `group.version` and `streams.version` are on
-    /// @param servesShareGroups whether `share.version` is on, and share groups begin with the
-    ///   first records
+    /// @param servesShareGroups whether `share.version` is on
     void format(short transactionVersion, boolean servesGroups, boolean servesShareGroups) {
         Disk disk = machine.disk().mount();
         List<VersionedRecord> features = new ArrayList<>();
@@ -103,9 +102,7 @@ final class ClusterNode {
                     feature(
                             Feature.SHARE_VERSION.featureName(),
                             Feature.SHARE_VERSION.latestProduction()));
-            for (String groupId : GroupWork.GROUP_IDS) {
-                features.add(fromTheBeginning(groupId));
-            }
+            features.add(fromTheBeginning(ShareGroupHistory.EARLIEST_GROUP));
         }
         try {
             disk.createDirectories(LOG_DIR);

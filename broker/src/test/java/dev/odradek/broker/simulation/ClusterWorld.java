@@ -17,6 +17,7 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -63,6 +64,9 @@ final class ClusterWorld {
     private final TransactionalWork transactions;
     private final @Nullable GroupWork groups;
     private final List<SharePartitionWork> shares = new ArrayList<>();
+    private final List<ShareGroupHistory> shareGroups = new ArrayList<>();
+    private @Nullable RecordDeletions deletions;
+    private @Nullable ShareGroupLifecycle recreated;
     private @Nullable Throwable failure;
 
     /// @param brokersMax how many brokers there may be; at least 1
@@ -141,16 +145,48 @@ final class ClusterWorld {
                             IntStream.range(0, TOPICS_MAX).mapToObj(i -> TOPIC + i).toList(),
                             root.split(),
                             () -> clients.clock().nanoTime() / NANOS_PER_MS,
-                            isSharing
-                                    ? id -> new ShareGroupHistory(id, history, this::leaderEpoch)
-                                    : null);
+                            isSharing ? this::newShareGroup : null);
         } else {
             this.groups = null;
         }
         if (isSharing) {
             share(root.split());
+            SimMachine deleting = machine("deletions", root, order);
+            SimMachine recreating = machine("recreations", root, order);
+            bystanders.addAll(List.of(deleting, recreating));
+            this.deletions =
+                    new RecordDeletions(
+                            new ClusterClient(deleting, bootstrap, root.split(), VersionCap.STABLE),
+                            history,
+                            partitions,
+                            shareGroups,
+                            root.split());
+            this.recreated =
+                    new ShareGroupLifecycle(
+                            new ClusterClient(
+                                    recreating, bootstrap, root.split(), VersionCap.STABLE),
+                            nodes,
+                            TOPIC + 0,
+                            root.split());
         }
         faults.bystanders(bystanders);
+    }
+
+    private ShareGroupHistory newShareGroup(String groupId) {
+        var bounds =
+                new ShareGroupHistory.Bounds() {
+                    @Override
+                    public long highWatermark(Uuid topicId, int partition) {
+                        return ledger.committed(topicId, partition);
+                    }
+
+                    @Override
+                    public int partitionCount(String topic) {
+                        return admin.partitionsRequested(topic);
+                    }
+                };
+        shareGroups.add(new ShareGroupHistory(groupId, history, this::leaderEpoch, bounds));
+        return shareGroups.getLast();
     }
 
     /// Has brokers lead share partitions, too.
@@ -302,6 +338,10 @@ final class ClusterWorld {
             groups.begin(topics);
         }
         shares.forEach(SharePartitionWork::begin);
+        if (deletions != null && recreated != null) {
+            deletions.begin();
+            recreated.begin();
+        }
         admin.begin(workload.nextLong(500, 10_000));
         faults.begin();
         until(() -> false, FAULTS_MS);
@@ -315,6 +355,10 @@ final class ClusterWorld {
             groups.end();
         }
         shares.forEach(SharePartitionWork::end);
+        if (deletions != null && recreated != null) {
+            deletions.end();
+            recreated.end();
+        }
         for (IdempotentProducer producer : producers) {
             partitions.forEach(partition -> producer.write(partition, 1));
         }
@@ -327,6 +371,7 @@ final class ClusterWorld {
                                         && transactions.isDone()
                                         && areGroupsSettled()
                                         && shares.stream().allMatch(SharePartitionWork::isDone)
+                                        && isRecreatedGroupServed()
                                         && isDecided()
                                         && partitions().allMatch(ClusterWorld::isInSync),
                         PROGRESS_MS_MAX);
@@ -335,15 +380,27 @@ final class ClusterWorld {
         }
         ViolationException.check(
                 progress,
-                !isDecided()
-                        ? TRANSACTIONS_END
-                        : areGroupsSettled() ? PROGRESS : GroupHistory.GROUPS_SETTLE,
+                brokenLiveness(),
                 "%d ms after all faults ended not everything is written, read and in sync: %s",
                 PROGRESS_MS_MAX,
                 this);
         history.check();
         transactions.check();
         new ReplicaContents().check(nodes);
+    }
+
+    /// The invariant to report if the healed cluster does not finish its work.
+    private String brokenLiveness() {
+        if (!isDecided()) {
+            return TRANSACTIONS_END;
+        } else if (!areGroupsSettled()) {
+            return GroupHistory.GROUPS_SETTLE;
+        }
+        return isRecreatedGroupServed() ? PROGRESS : ShareGroupLifecycle.RECREATED_GROUPS_SERVED;
+    }
+
+    private boolean isRecreatedGroupServed() {
+        return recreated == null || recreated.isDone();
     }
 
     /// Whether no transaction is open, in any partition.
@@ -410,7 +467,7 @@ final class ClusterWorld {
     @Override
     public String toString() {
         return ("not serving %s, to be written %s, all read %s, not in sync %s, transactions %s,"
-                        + " groups %s, share partitions %s")
+                        + " groups %s, share partitions %s, recreated share group %s")
                 .formatted(
                         nodes.stream().filter(node -> !node.isServing()).toList(),
                         producers.stream().filter(producer -> !producer.isDone()).toList(),
@@ -418,7 +475,8 @@ final class ClusterWorld {
                         partitions().filter(partition -> !isInSync(partition)).toList(),
                         transactions,
                         groups,
-                        shares.stream().filter(share -> !share.isDone()).toList());
+                        shares.stream().filter(share -> !share.isDone()).toList(),
+                        recreated);
     }
 
     /// How many records were acknowledged.

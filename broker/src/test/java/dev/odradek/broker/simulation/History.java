@@ -58,6 +58,11 @@ final class History implements PartitionReader.Sink {
         known.readTo = Math.max(known.readTo, offset);
     }
 
+    /// The offset before which a consumer has read everything.
+    long readTo(TopicPartition partition) {
+        return of(partition).readTo;
+    }
+
     private void place(TopicPartition partition, long value, long offset) {
         Partition known = of(partition);
         Long other = known.valueAt.putIfAbsent(offset, value);

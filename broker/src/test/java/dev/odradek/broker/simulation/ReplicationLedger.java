@@ -55,6 +55,21 @@ final class ReplicationLedger {
         this.nodes = nodes;
     }
 
+    /// The highest high watermark that a replica has, or was seen to have.
+    long committed(Uuid topicId, int partition) {
+        Facts known = facts.get(new Place(topicId, partition));
+        long committed = known == null ? 0 : known.committed;
+        for (ClusterNode node : nodes) {
+            for (Partition each : node.partitions()) {
+                if (each.topicId().equals(topicId)
+                        && each.topicPartition().partition() == partition) {
+                    committed = Math.max(committed, each.log().highWatermark());
+                }
+            }
+        }
+        return committed;
+    }
+
     /// Looks at the next broker.
     ///
     /// @throws ViolationException when an invariant does not hold

@@ -255,6 +255,16 @@ final class ShareFetcher {
                     var partition = new TopicPartition(name, data.partitionIndex());
                     errors.put(partition, ErrorCode.of(data.acknowledgeErrorCode()));
                     isStale |= data.errorCode() != ErrorCode.NONE.code();
+                    if (data.errorCode() == ErrorCode.NONE.code()
+                            && !given.containsKey(partition)) {
+                        var acquired = data.acquiredRecords();
+                        history.onReady(
+                                topic.topicId(),
+                                partition,
+                                acquired.isEmpty()
+                                        ? Long.MAX_VALUE
+                                        : acquired.getFirst().firstOffset());
+                    }
                     take(partition, data);
                 }
             }

@@ -108,7 +108,10 @@ final class ShareMembership implements GroupMember.Membership {
         if (response.assignment() != null) {
             assignment = response.assignment().topicPartitions();
         }
-        forAssigned((_, leader) -> fetchers.computeIfAbsent(leader.toString(), _ -> to(leader)));
+        forAssigned((partition, leader) -> {
+            history.onAssigned(partition.topic());
+            fetchers.computeIfAbsent(leader.toString(), _ -> to(leader));
+        });
         member.act(response.heartbeatIntervalMs(), this::heartbeat);
     }
 

@@ -19,7 +19,8 @@ import java.util.TreeSet;
 
 /// The leaders of one share partition, one after the other on changing brokers: each reads what the
 /// ones before have written, and writes what becomes of records. Some do not know that they were
-/// replaced.
+/// replaced. Now and then an earlier write or the initialization arrives again, as after a
+/// time-out.
 final class SharePartitionWork {
     static final String STATE_KEPT = "AcknowledgedShareStateKept";
     static final String LEADERS_FENCED = "FencedShareLeadersWriteNothing";
@@ -29,6 +30,7 @@ final class SharePartitionWork {
     private static final long TERM_MS_MAX = 10_000;
     private static final long PAUSE_MS_MAX = 300;
     private static final int OFFSETS_MAX = 4;
+    private static final int DUPLICATE_ODDS = 16;
     private static final byte ACKNOWLEDGED = 2;
 
     private final String groupId;
@@ -109,6 +111,8 @@ final class SharePartitionWork {
         /// Those that it has read or written.
         private final TreeSet<Long> known = new TreeSet<>();
 
+        private final List<WriteShareGroupStateRequest> sent = new ArrayList<>();
+
         Leader(ShareStates states, TaskQueue queue, Uuid topicId) {
             this.states = states;
             this.queue = queue;
@@ -123,19 +127,19 @@ final class SharePartitionWork {
             }
         }
 
+        private InitializeShareGroupStateRequest initialization(int stateEpoch) {
+            var partition =
+                    new InitializeShareGroupStateRequest.PartitionData()
+                            .stateEpoch(stateEpoch)
+                            .startOffset(0);
+            return ShareStateApis.INITIALIZE.request(
+                    groupId, List.of(new Part<>(topicId, partition)));
+        }
+
         private void initialize() {
-            var request =
-                    ShareStateApis.INITIALIZE.request(
-                            groupId,
-                            List.of(
-                                    new Part<>(
-                                            topicId,
-                                            new InitializeShareGroupStateRequest.PartitionData()
-                                                    .stateEpoch(++initializations)
-                                                    .startOffset(0))));
-            int last = initializations;
+            int last = ++initializations;
             states.initialize(
-                    request,
+                    initialization(last),
                     response -> {
                         short error =
                                 ShareStateApis.INITIALIZE
@@ -223,8 +227,9 @@ final class SharePartitionWork {
                 }
             }
             boolean isFenced = epoch < readEpoch;
+            sent.add(request(offsets));
             states.write(
-                    request(offsets),
+                    sent.getLast(),
                     response -> {
                         short error =
                                 ShareStateApis.WRITE
@@ -242,9 +247,18 @@ final class SharePartitionWork {
                                     offsets,
                                     readEpoch);
                             acknowledged.addAll(offsets);
+                            maybeSendDuplicate();
                         }
                     });
             queue.schedule(random.nextLong(PAUSE_MS_MAX), this::write);
+        }
+
+        private void maybeSendDuplicate() {
+            switch (random.nextInt(DUPLICATE_ODDS)) {
+                case 0 -> states.initialize(initialization(initializations), _ -> {});
+                case 1, 2 -> states.write(sent.get(random.nextInt(sent.size())), _ -> {});
+                default -> {}
+            }
         }
 
         private WriteShareGroupStateRequest request(List<Long> offsets) {

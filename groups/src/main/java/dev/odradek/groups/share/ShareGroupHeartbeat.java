@@ -192,7 +192,7 @@ public final class ShareGroupHeartbeat {
                         .missing(
                                 group.topics(), view, result.nowMs(), settings.initializeRetryMs());
         if (missing.isEmpty()) {
-            keeping.audit(group, settings.initializeRetryMs(), result);
+            keeping.audit(group, view, settings.initializeRetryMs(), result);
         } else {
             keeping.begin(group, missing, result);
         }

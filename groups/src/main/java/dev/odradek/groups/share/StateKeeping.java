@@ -2,6 +2,7 @@ package dev.odradek.groups.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.consumer.ConsumerGroup;
+import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.share.StatePartitions.Topic;
@@ -205,19 +206,22 @@ final class StateKeeping {
 
     /// Checks that the share coordinators still have the state of the group's partitions, at most
     /// once in `intervalMs`. Leaders cannot serve a partition without it.
-    void audit(ShareGroup group, long intervalMs, CoordinatorResult result) {
+    void audit(ShareGroup group, TopicsView view, long intervalMs, CoordinatorResult result) {
         String groupId = group.groupId();
         StatePartitions state = group.state();
         long lastMs = Math.max(group.auditedMs(), state.atMs());
-        if (Math.abs(result.nowMs() - lastMs) < intervalMs
-                || state.initialized().isEmpty()
-                || !requests.isIdle(groupId)) {
+        if (Math.abs(result.nowMs() - lastMs) < intervalMs || !requests.isIdle(groupId)) {
             return;
         }
         group.auditedMs(result.nowMs());
+        Map<Uuid, Set<Integer>> partitions = state.assignable();
+        partitions.keySet().removeIf(id -> view.nameOf(id) == null);
+        if (partitions.isEmpty()) {
+            return;
+        }
         requests.summarize(
                 groupId,
-                state.assignable(),
+                partitions,
                 ResponseFuture.NOBODY,
                 (summaries, next) -> restoreMissing(groupId, summaries, next),
                 result);

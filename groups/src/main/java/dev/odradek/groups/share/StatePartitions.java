@@ -142,7 +142,10 @@ record StatePartitions(
                 again.put(id, new Topic(name, partitions));
             }
         });
-        return union(union(initialized, initializing), again);
+        Map<Uuid, Topic> all = union(union(initialized, initializing), again);
+        // Share coordinators drop the state of deleted topics, and reject requests for it.
+        all.keySet().removeIf(id -> view.nameOf(id) == null);
+        return all;
     }
 
     /// The topics do not exist any more.

@@ -260,6 +260,23 @@ class ShareStateInitializationTest {
     }
 
     @Test
+    void sendsNoRequestForTopicDeletedWhileGroupHadNoCoordinator() {
+        joinAndInitialize();
+        scenario.topics().delete("t");
+        scenario = scenario.failover();
+        scenario.advance(GroupScenario.SHARE_RETRY_MS);
+        join();
+        leave();
+
+        var deletion =
+                scenario.ask(
+                        Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
+
+        assertThat(deletion.get().results().getFirst().errorCode()).isZero();
+        assertThat(scenario.shareStates().summarizeAll(0, -1)).isZero();
+    }
+
+    @Test
     void restoresStateThatLateDeletionRemoved() {
         joinAndInitialize();
         scenario.advance(GroupScenario.SHARE_RETRY_MS);

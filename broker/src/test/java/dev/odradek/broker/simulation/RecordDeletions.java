@@ -1,0 +1,89 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteRecordsRequest;
+import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsPartition;
+import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Moves log start offsets into the records that share groups have in flight, as retention does
+/// when a group falls behind. Only records that the plain consumer has read are deleted, so the
+/// invariants of [History] still apply.
+final class RecordDeletions {
+    private static final long GAP_MS_MAX = 2_000;
+    private static final int RECORDS_MAX = 10;
+    private static final int TIMEOUT_MS = 500;
+
+    private final ClusterClient client;
+    private final History history;
+    private final List<TopicPartition> partitions;
+    private final List<ShareGroupHistory> groups;
+    private final SplittableRandom random;
+    private boolean isOver;
+
+    /// @param partitions a view of those that exist
+    /// @param groups a view, not empty once this has begun
+    RecordDeletions(
+            ClusterClient client,
+            History history,
+            List<TopicPartition> partitions,
+            List<ShareGroupHistory> groups,
+            SplittableRandom random) {
+        this.client = client;
+        this.history = history;
+        this.partitions = partitions;
+        this.groups = groups;
+        this.random = random;
+    }
+
+    /// Deletes nothing in a third of the runs, because a deletion can hide a skipped record.
+    void begin() {
+        if (random.nextInt(3) > 0) {
+            scheduleNext();
+        }
+    }
+
+    void end() {
+        isOver = true;
+    }
+
+    private void scheduleNext() {
+        client.loop().schedule(random.nextLong(GAP_MS_MAX), this::deleteSome);
+    }
+
+    private void deleteSome() {
+        if (isOver) {
+            return;
+        }
+        if (!partitions.isEmpty()) {
+            TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
+            long firstOpen = groups.get(random.nextInt(groups.size())).of(partition).firstOpen();
+            delete(
+                    partition,
+                    Math.min(firstOpen + random.nextInt(RECORDS_MAX), history.readTo(partition)));
+        }
+        scheduleNext();
+    }
+
+    private void delete(TopicPartition partition, long offset) {
+        ClusterClient.Leader leader = client.leader(partition);
+        if (leader == null) {
+            client.refresh();
+            return;
+        }
+        groups.forEach(group -> group.of(partition).deletedBefore(offset));
+        var topic = new DeleteRecordsTopic().name(partition.topic());
+        topic.partitions()
+                .add(
+                        new DeleteRecordsPartition()
+                                .partitionIndex(partition.partition())
+                                .offset(offset));
+        client.send(
+                leader.address(),
+                Apis.DELETE_RECORDS,
+                _ -> new DeleteRecordsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)),
+                _ -> client.refresh());
+    }
+}
