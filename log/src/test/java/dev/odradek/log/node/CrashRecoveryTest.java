@@ -360,7 +360,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void theMarkOfACleanStopIsGoneBeforeAnythingIsLoaded() throws IOException {
+    void cleanMarkerIsDeletedBeforeAnythingIsWritten() throws IOException {
         var node = node();
         fill(node.start(), 3);
         node.stop();
