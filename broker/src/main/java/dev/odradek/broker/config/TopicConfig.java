@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that hold for one topic: its own, else what the broker says for all topics, else
@@ -38,6 +39,13 @@ public final class TopicConfig {
             put(values, setting, stored.value());
             if (stored.problem() != null) {
                 problems.add(stored.problem());
+            } else if (setting.standing() == Standing.PROTECTS
+                    && !Objects.equals(stored.value(), setting.defaultValue())) {
+                problems.add(
+                        name
+                                + "="
+                                + text
+                                + " has no effect on this broker, which keeps all segments locally");
             }
         });
         return new TopicConfig(values, overrides, problems);

@@ -3,7 +3,6 @@ package dev.odradek.broker.metadata;
 import dev.odradek.base.task.FailureLog;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
-import dev.odradek.broker.config.TopicSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
@@ -20,9 +19,6 @@ import org.slf4j.LoggerFactory;
 /// for this one at run time. Everybody reads; the metadata queue changes.
 public final class LiveConfig implements MetadataPublisher.Subscriber {
     private static final Logger log = LoggerFactory.getLogger(LiveConfig.class);
-    private static final String NOT_TIERED =
-            "remote.storage.enable=true has no effect on this broker, which keeps all segments"
-                    + " locally and uploads none";
     private static final FailureLog bugs = new FailureLog(log);
 
     private final ConfigResource own;
@@ -53,9 +49,6 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
             if (told.add(problem)) {
                 log.warn("Topic {}, and maybe others: {}", topic, problem);
             }
-        }
-        if (config.get(TopicSettings.REMOTE_STORAGE_ENABLE) && told.add(NOT_TIERED)) {
-            log.warn("Topic {}, and maybe others: {}", topic, NOT_TIERED);
         }
         return config;
     }

@@ -37,6 +37,7 @@ class SettingReadersTest {
                     "ClientMetricsOverrides",
                     "RunningChecks",
                     "ConfigChanges",
+                    "MetadataOutline",
                     "StartWarnings");
 
     private static final Set<Standing> ACTS =

@@ -8,6 +8,7 @@ import dev.odradek.broker.config.ChangeOutcome.Refused;
 import dev.odradek.broker.config.ConfigChange.Operation;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,18 @@ import org.pcollections.TreePMap;
 /// them.
 class StoredValuesTest {
     private final BrokerConfig broker = BrokerConfig.of(StartTest.minimal());
+
+    @Test
+    void reportsThatATopicIsNotTiered() {
+        BrokerConfig config = BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of()));
+
+        assertThat(TopicConfig.of(config, Map.of("remote.storage.enable", "false")).problems())
+                .isEmpty();
+        assertThat(TopicConfig.of(config, Map.of("remote.storage.enable", "true")).problems())
+                .singleElement()
+                .asString()
+                .startsWith("remote.storage.enable=true has no effect");
+    }
 
     @Test
     void aPolicyThatIsNamedTwiceCompactsAndDeletesNothing() {
