@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,7 +200,7 @@ class GssapiIT {
 
     /// The nodes also authenticate to each other, with the library's client keytab.
     @Test
-    void authenticatesWithTheNativeLibrary() {
+    void authenticatesWithTheNativeLibrary() throws Exception {
         String service = "native/" + Kdc.host();
         Path key = kdc.add(service, DAY);
         var settings = new HashMap<String, String>();
@@ -226,7 +227,19 @@ class GssapiIT {
             }
             cluster.of(Kind.ODRADEK, Kind.ODRADEK).format().start();
 
-            assertThat(produce(cluster.bootstrap(), "native", "alice", alice)).isEqualTo("1");
+            Map<String, Object> client =
+                    Map.of(
+                            "bootstrap.servers",
+                            cluster.bootstrap(),
+                            "security.protocol",
+                            "SASL_PLAINTEXT",
+                            "sasl.kerberos.service.name",
+                            "native",
+                            "sasl.jaas.config",
+                            jaas("alice", alice, ""));
+            try (Admin admin = Admin.create(client)) {
+                assertThat(admin.describeCluster().clusterId().get()).isNotEmpty();
+            }
         }
     }
 

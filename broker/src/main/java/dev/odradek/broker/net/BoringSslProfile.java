@@ -82,17 +82,21 @@ final class BoringSslProfile {
     }
 
     private boolean isUsable() {
-        boolean allSchemes =
-                Arrays.stream(BoringSslKey.values())
-                        .allMatch(type ->
-                                enabled.signatureSchemes().containsAll(type.schemes)
-                                        && enabled.signatureSchemes()
-                                                .containsAll(type.legacySchemes));
+        boolean allSchemes = Arrays.stream(BoringSslKey.values()).allMatch(this::enablesAllSchemes);
         boolean anyVersion =
                 hasTls13()
                         ? enabled.cipherSuites().containsAll(TLS_1_3_SUITES.keySet())
                         : !tls12Suites.isEmpty();
         return allSchemes && anyVersion && !groups.isEmpty();
+    }
+
+    private boolean enablesAllSchemes(BoringSslKey type) {
+        List<Integer> inHandshakes = enabled.signatureSchemes();
+        List<Integer> inCertificates = enabled.certificateSignatureSchemes();
+        return inHandshakes.containsAll(type.schemes)
+                && (tls12Suites.isEmpty() || inHandshakes.containsAll(type.legacySchemes))
+                && inCertificates.containsAll(type.schemes)
+                && inCertificates.containsAll(type.legacySchemes);
     }
 
     /// Whether BoringSSL is the server for a client that sent `hello`.

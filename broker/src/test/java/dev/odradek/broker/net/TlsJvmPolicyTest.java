@@ -163,14 +163,14 @@ class TlsJvmPolicyTest {
         start(
                 TestKey.P_256,
                 "required",
-                "jdk.certpath.disabledAlgorithms=secp384r1",
+                "jdk.certpath.disabledAlgorithms=secp521r1",
                 "-Djdk.tls.server.SignatureSchemes=" + TlsParity.BORING_SSL_SCHEMES);
 
         assertServesWithBoringSsl(authority.issue("CN=alice"));
         assertServesWithBoringSsl(authority.issue("CN=alice", TestKey.RSA));
         Map<String, TestAuthority.Issued> forbidden =
                 Map.of(
-                        "P-384", authority.issue("CN=alice", TestKey.P_384),
+                        "P-521", authority.issue("CN=alice", TestKey.P_521),
                         "Ed25519", authority.issue("CN=alice", TestKey.ED25519),
                         "SHA-1", authority.signingWith(TestKey.RSA_SHA1).issue("CN=alice"));
         for (var client : forbidden.entrySet()) {
