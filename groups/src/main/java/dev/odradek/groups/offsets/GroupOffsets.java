@@ -25,7 +25,6 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -399,20 +398,23 @@ public final class GroupOffsets {
         for (String groupId : groupIds) {
             var tables = new ArrayList<>(transactions.tables(groupId));
             tables.add(offsets);
-            var obsolete = new LinkedHashMap<TopicPartition, Boolean>();
+            var obsolete = new LinkedHashSet<TopicPartition>();
             for (OffsetTable table : tables) {
                 table.of(groupId)
-                        .forEach((partition, offset) ->
-                                obsolete.merge(
-                                        partition,
-                                        isObsolete.test(partition.topic(), offset),
-                                        Boolean::logicalAnd));
+                        .forEach((partition, offset) -> {
+                            if (isObsolete.test(partition.topic(), offset)) {
+                                obsolete.add(partition);
+                            }
+                        });
             }
-            obsolete.forEach((partition, isDeleted) -> {
-                if (isDeleted) {
+            for (TopicPartition partition : obsolete) {
+                if (tables.stream()
+                        .map(table -> table.get(groupId, partition))
+                        .allMatch(offset ->
+                                offset == null || isObsolete.test(partition.topic(), offset))) {
                     result.append(OffsetRecords.tombstone(groupId, partition));
                 }
-            });
+            }
         }
     }
 }
