@@ -3,6 +3,7 @@ package dev.odradek.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest;
@@ -12,6 +13,12 @@ import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Transactions of a whole node, asked in the way of clients before 4.0.
 class ServerTransactionsTest {
     private static final String ID = "x";
+    private static final String GROUP = "g";
 
     private interface Question<R> {
         R ask() throws IOException;
@@ -39,13 +47,40 @@ class ServerTransactionsTest {
         return answer;
     }
 
-    private static InitProducerIdResponse init(RunningNode node) throws IOException {
-        var find = new FindCoordinatorRequest().keyType((byte) 1);
-        find.coordinatorKeys().add(ID);
+    private static RunningNode node(Path root) throws Exception {
+        return new RunningNode(root)
+                .with("offsets.topic.num.partitions", "1")
+                .with("offsets.topic.replication.factor", "1")
+                .with("transaction.state.log.num.partitions", "2")
+                .with("transaction.state.log.replication.factor", "1")
+                .with("transaction.state.log.min.isr", "1")
+                .format();
+    }
+
+    private static void createTopic(RunningNode node) throws IOException {
+        var create = new CreateTopicsRequest().timeoutMs(20_000);
+        create.topics()
+                .add(
+                        new CreateTopicsRequest.CreatableTopic()
+                                .name("t")
+                                .numPartitions(1)
+                                .replicationFactor((short) 1));
+        node.ask(Apis.CREATE_TOPICS, 7, create);
+    }
+
+    private static void awaitCoordinator(RunningNode node, int keyType, String key)
+            throws IOException {
+        var find = new FindCoordinatorRequest().keyType((byte) keyType);
+        find.coordinatorKeys().add(key);
         until(
                 found -> found.coordinators().getFirst().errorCode() == 0,
                 () -> node.ask(Apis.FIND_COORDINATOR, 4, find));
-        var request = new InitProducerIdRequest().transactionalId(ID).transactionTimeoutMs(60_000);
+    }
+
+    private static InitProducerIdResponse init(RunningNode node, int timeoutMs) throws IOException {
+        awaitCoordinator(node, 1, ID);
+        var request =
+                new InitProducerIdRequest().transactionalId(ID).transactionTimeoutMs(timeoutMs);
         return until(
                 answer -> answer.errorCode() == 0,
                 () -> node.ask(Apis.INIT_PRODUCER_ID, 4, request));
@@ -108,24 +143,62 @@ class ServerTransactionsTest {
                 .offset();
     }
 
+    private static ErrorCode commitOffset(
+            RunningNode node, int version, InitProducerIdResponse producer) throws IOException {
+        var partition = new TxnOffsetCommitRequestPartition().committedOffset(5);
+        var request =
+                new TxnOffsetCommitRequest()
+                        .transactionalId(ID)
+                        .groupId(GROUP)
+                        .producerId(producer.producerId())
+                        .producerEpoch(producer.producerEpoch());
+        request.topics()
+                .add(new TxnOffsetCommitRequestTopic().name("t").partitions(List.of(partition)));
+        var response = node.ask(Apis.TXN_OFFSET_COMMIT, version, request);
+        return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
+    }
+
+    private static OffsetFetchResponseGroup stableOffsets(RunningNode node) throws IOException {
+        var request = new OffsetFetchRequest().requireStable(true);
+        request.groups().add(new OffsetFetchRequestGroup().groupId(GROUP).topics(null));
+        return until(
+                group -> group.errorCode() == 0,
+                () -> node.ask(Apis.OFFSET_FETCH, 8, request).groups().getFirst());
+    }
+
+    /// Version 5 would add the group to a transaction by itself; earlier versions only verify.
+    @Test
+    void rejectsOffsetCommitAfterTheTransactionTimedOut(@TempDir Path root) throws Exception {
+        try (var node = node(root).start()) {
+            createTopic(node);
+            awaitCoordinator(node, 0, GROUP);
+            assertThat(stableOffsets(node).topics()).isEmpty();
+            InitProducerIdResponse producer = init(node, 1);
+            var addOffsets =
+                    new AddOffsetsToTxnRequest()
+                            .transactionalId(ID)
+                            .producerId(producer.producerId())
+                            .producerEpoch(producer.producerEpoch())
+                            .groupId(GROUP);
+            assertThat(node.ask(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets).errorCode()).isZero();
+            until("CompleteAbort"::equals, () -> state(node));
+
+            for (int version : List.of(0, 3, 4, 5)) {
+                assertThat(commitOffset(node, version, producer))
+                        .as("version %d", version)
+                        .isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
+            }
+
+            assertThat(state(node)).isEqualTo("CompleteAbort");
+            assertThat(stableOffsets(node).topics()).isEmpty();
+        }
+    }
+
     @Test
     void aTransactionIsCommittedAndItsIdKnownAfterARestart(@TempDir Path root) throws Exception {
-        try (var node =
-                new RunningNode(root)
-                        .with("transaction.state.log.num.partitions", "2")
-                        .with("transaction.state.log.replication.factor", "1")
-                        .with("transaction.state.log.min.isr", "1")
-                        .format()
-                        .start()) {
-            var create = new CreateTopicsRequest().timeoutMs(20_000);
-            create.topics()
-                    .add(
-                            new CreateTopicsRequest.CreatableTopic()
-                                    .name("t")
-                                    .numPartitions(1)
-                                    .replicationFactor((short) 1));
-            node.ask(Apis.CREATE_TOPICS, 7, create);
-            InitProducerIdResponse first = init(node);
+        try (var node = node(root).start()) {
+            createTopic(node);
+            InitProducerIdResponse first = init(node, 60_000);
 
             add(node, first);
             assertThat(state(node)).isEqualTo("Ongoing");
@@ -135,7 +208,7 @@ class ServerTransactionsTest {
             assertThat(endOffset(node)).isEqualTo(1);
 
             node.restart();
-            InitProducerIdResponse second = init(node);
+            InitProducerIdResponse second = init(node, 60_000);
             assertThat(second.producerId()).isEqualTo(first.producerId());
             assertThat(second.producerEpoch()).isEqualTo((short) (first.producerEpoch() + 1));
             assertThat(end(node, first)).isEqualTo(ErrorCode.PRODUCER_FENCED);

@@ -5,8 +5,10 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.coordinator.CoordinatorLog.Appended;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.log.LogConfig;
 import dev.odradek.log.producer.VerificationGuard;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,5 +30,25 @@ class PartitionCoordinatorLogTest {
         assertThat(partition.log().highWatermark()).isEqualTo(1);
         assertThat(log.highWatermark()).isZero();
         logs.close();
+    }
+
+    @Test
+    void batchLimitFollowsASmallerSegmentSize(@TempDir Path path) {
+        try (var logs = new TestLogs(path)) {
+            Partition partition = logs.led(0);
+            var log = new PartitionCoordinatorLog(partition, 0);
+            LogConfig defaults = LogConfig.defaults();
+            String value = "x".repeat(2_000);
+            int sizeBytes = batch(value).readableBytes();
+            assertThat(log.batchBytesMax()).isEqualTo(defaults.messages().bytesMax());
+
+            partition.reconfigure(defaults.with(defaults.segments().withSegmentBytes(sizeBytes)));
+
+            assertThat(log.batchBytesMax()).isEqualTo(sizeBytes);
+            assertThat(log.append(batch(value), VerificationGuard.NONE, 0))
+                    .isInstanceOf(Appended.At.class);
+            assertThat(log.append(batch(value + "x"), VerificationGuard.NONE, 0))
+                    .isInstanceOf(Appended.Rejected.class);
+        }
     }
 }
