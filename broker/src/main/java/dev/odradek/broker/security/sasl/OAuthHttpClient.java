@@ -16,7 +16,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Sends blocking requests to an OAuth provider. Redirects are followed if they keep the scheme, as
-/// in Kafka. The `Authorization` header is never sent to another host or port.
+/// in Kafka. Neither the `Authorization` header nor a form, which may hold a client assertion, is
+/// sent to another host or port.
 ///
 /// @param connectMs `sasl.login.connect.timeout.ms`
 /// @param readMs `sasl.login.read.timeout.ms`
@@ -46,6 +47,13 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
             var kept = new HashMap<>(headers);
             if (!target.getHost().equalsIgnoreCase(url.getHost())
                     || target.getPort() != url.getPort()) {
+                if (form != null && REPEATING.contains(status)) {
+                    throw new IOException(
+                            url
+                                    + " redirects to "
+                                    + target
+                                    + ", and credentials are not sent to another host or port: configure that URL instead");
+                }
                 kept.remove("Authorization");
             }
             return new Request(target, kept, REPEATING.contains(status) ? form : null);

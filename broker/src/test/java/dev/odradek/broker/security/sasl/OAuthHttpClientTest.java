@@ -163,8 +163,13 @@ class OAuthHttpClientTest {
 
     @Test
     void keepsTheSecretFromAnotherServer() throws Exception {
-        assertThat(resource(http() + "/307?" + http() + "/echo").post(CREDENTIALS, "a=b"))
-                .isEqualTo("POST [a=b] null");
+        assertThat(resource(http() + "/302?" + http() + "/echo").post(CREDENTIALS, "a=b"))
+                .isEqualTo("GET [] null");
+
+        OAuthResource repeating = resource(http() + "/307?" + http() + "/echo");
+        assertThat(repeating.get()).isEqualTo("GET [] null");
+        assertThatThrownBy(() -> repeating.post(Map.of(), "client_assertion=abc"))
+                .hasMessageContaining("credentials are not sent to another host or port");
     }
 
     @Test
