@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FailedAuthenticationTest {
     private static final int ATTEMPTS = 10;
     private static final String BEGINNING = "Failed authentication with /127.0.0.1 (channelId=";
+    private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.";
 
     private static RunningNode node;
 
@@ -48,7 +49,14 @@ class FailedAuthenticationTest {
                                 "ssl.keystore.location",
                                 issued.write(root.resolve("node.jks"), "JKS", "secret").toString())
                         .with("ssl.keystore.password", "secret")
-                        .with("sasl.enabled.mechanisms", "PLAIN")
+                        .with("sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER")
+                        .with(
+                                "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
+                                OAUTH + "OAuthBearerLoginModule required;")
+                        .with(
+                                "listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class",
+                                OAUTH
+                                        + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler")
                         .with(
                                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
@@ -91,6 +99,22 @@ class FailedAuthenticationTest {
 
         awaitLines(ATTEMPTS);
         assertThat(log.lines()).allMatch(line -> line.contains("SASL_PLAINTEXT (PLAIN"));
+    }
+
+    @Test
+    void logsAnInvalidTokenWhoseErrorIsNeverAcknowledged() throws Exception {
+        try (var client = new RawClient(node.port("SASL_PLAINTEXT"))) {
+            client.send(
+                    Apis.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequest().mechanism("OAUTHBEARER"));
+            client.receive(Apis.SASL_HANDSHAKE, 1, 1);
+            byte[] token = "n,,\1auth=Bearer guess\1\1".getBytes(UTF_8);
+            client.send(
+                    Apis.SASL_AUTHENTICATE, 1, 2, new SaslAuthenticateRequest().authBytes(token));
+            client.receive(Apis.SASL_AUTHENTICATE, 1, 2);
+        }
+
+        awaitLines(1);
+        assertThat(log.lines().getFirst()).contains("OAUTHBEARER login failed: invalid token");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.odradek.broker.security.sasl.PluggedSasl;
 import dev.odradek.broker.security.sasl.ServerExchange;
 import dev.odradek.broker.security.sasl.ServerMechanism;
 import dev.odradek.wire.Principal;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.security.sasl.Sasl;
@@ -77,6 +78,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
         private final SaslParts parts;
         private final String host;
         private @Nullable SaslServer server;
+        private @Nullable String pendingFailure;
 
         Login(SaslParts parts, String host) {
             this.parts = parts;
@@ -102,11 +104,20 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
             });
         }
 
+        @Override
+        public @Nullable String pendingFailure() {
+            return pendingFailure;
+        }
+
         private Verdict answer(byte[] token) throws SaslException {
             SaslServer now = server == null ? create() : server;
             server = now;
             byte[] next = now.evaluateResponse(token);
             if (!now.isComplete()) {
+                // Its only challenge is the error response. Source: RFC 7628 section 3.2.2.
+                if (next != null && parts.mechanism().equals("OAUTHBEARER")) {
+                    pendingFailure = "invalid token: " + new String(next, StandardCharsets.UTF_8);
+                }
                 return new Challenge(next == null ? NOTHING : next);
             }
             Object ends =

@@ -6,6 +6,7 @@ import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One login of a client by one mechanism, judged on a worker where that may take long. No two
 /// threads are at its exchange at once.
@@ -75,6 +76,11 @@ final class LoginAttempt {
                 });
     }
 
+    /// See [ServerExchange#pendingFailure].
+    @Nullable String pendingFailure() {
+        return exchange.pendingFailure();
+    }
+
     private void onLoop(Runnable task) {
         try {
             connection.loop().execute(task);
@@ -88,13 +94,17 @@ final class LoginAttempt {
             ServerExchange.Verdict verdict,
             ResponseSlot slot,
             Consumer<ServerExchange.Verdict> onVerdict) {
+        String failure =
+                verdict instanceof ServerExchange.Refused refused
+                        ? refused.reason()
+                        : pendingFailure();
         if (connection.isOpen()) {
             isAtWork = false;
             onVerdict.accept(verdict);
-        } else if (verdict instanceof ServerExchange.Refused) {
+        } else if (failure != null) {
             // The failure is logged even though the client has disconnected.
             isAtWork = false;
-            onVerdict.accept(verdict);
+            onVerdict.accept(new ServerExchange.Refused(null, failure));
             dispose();
         } else {
             gone(slot);

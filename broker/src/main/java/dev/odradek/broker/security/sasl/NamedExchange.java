@@ -22,6 +22,11 @@ record NamedExchange(
     }
 
     @Override
+    public @Nullable String pendingFailure() {
+        return exchange.pendingFailure();
+    }
+
+    @Override
     public void dispose() {
         exchange.dispose();
     }

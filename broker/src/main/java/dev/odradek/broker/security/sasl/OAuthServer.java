@@ -64,6 +64,11 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
             }
         }
 
+        @Override
+        public @Nullable String pendingFailure() {
+            return failure == null ? null : failure.reason();
+        }
+
         private Verdict accept(
                 BearerToken token, String authorization, Map<String, Object> properties) {
             String name = token.subject();

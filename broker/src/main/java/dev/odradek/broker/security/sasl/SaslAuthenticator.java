@@ -229,6 +229,10 @@ final class SaslAuthenticator implements Authenticator {
             ResponseSlot slot) {
         switch (verdict) {
             case ServerExchange.Challenge(byte[] token) -> {
+                String failure = current.pendingFailure();
+                if (failure != null) {
+                    gate.reportFailure(logged(current, failure));
+                }
                 if (session == null) {
                     deadline.run();
                 }
@@ -255,9 +259,13 @@ final class SaslAuthenticator implements Authenticator {
                 refuse(
                         slot,
                         failure(request, told == null ? vague(current) : told),
-                        current.mechanism() + " login failed: " + refused.reason());
+                        logged(current, refused.reason()));
             }
         }
+    }
+
+    private static String logged(LoginAttempt current, String reason) {
+        return current.mechanism() + " login failed: " + reason;
     }
 
     /// @return how long the session lasts; 0 when it has no end

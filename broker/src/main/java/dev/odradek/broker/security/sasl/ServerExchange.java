@@ -14,6 +14,12 @@ public interface ServerExchange {
         return null;
     }
 
+    /// The reason for the log if the last challenge reported a failure, as with OAUTHBEARER. The
+    /// client may disconnect instead of acknowledging it, so [Refused] may never follow.
+    default @Nullable String pendingFailure() {
+        return null;
+    }
+
     /// Lets go of what the login holds. Called once, when its connection has ended or another login
     /// has taken its place.
     default void dispose() {}

@@ -114,9 +114,12 @@ class KafkaSaslTest {
 
             assertThat(((ServerExchange.Accepted) present(sasl, message)).principal().name())
                     .isEqualTo("retrieved");
-            assertThat(((ServerExchange.Challenge) present(sasl, guest)).token())
-                    .asString()
-                    .contains("invalid_token");
+            ServerExchange rejected = sasl.server("CLIENTS", "OAUTHBEARER").begin();
+            var error =
+                    (ServerExchange.Challenge)
+                            rejected.next(guest.getBytes(StandardCharsets.UTF_8));
+            assertThat(error.token()).asString().contains("invalid_token");
+            assertThat(rejected.pendingFailure()).contains("invalid_token");
         }
     }
 
