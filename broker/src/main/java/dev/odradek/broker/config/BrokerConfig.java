@@ -105,6 +105,11 @@ public final class BrokerConfig {
                 DynamicVariables.of(environment, plugins));
     }
 
+    /// The message, or a substitute if it may reveal the value of a variable in a dynamic setting.
+    public String redact(String message) {
+        return variables.redact(message);
+    }
+
     /// The values of the variables in [#clusterDefaults] and [#ownOverrides].
     DynamicVariables variables() {
         return variables;

@@ -102,7 +102,7 @@ public final class TlsListener {
             log.warn(
                     "Listener {} goes on with the certificates it has: {}",
                     settings.listener(),
-                    e.line());
+                    settings.config().redact(e.line()));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.net.CaughtLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKey;
@@ -113,6 +115,31 @@ class TlsListenerTest {
     @ValueSource(strings = {"JKS", "PKCS12"})
     void storesAreRead(String type) {
         assertShows(open(AMONG_BROKERS, written(type)), node);
+    }
+
+    @Test
+    void aWarningDoesNotRevealTheValueOfAVariable() throws IOException {
+        Map<String, String> ssl = written("JKS");
+        ssl.put("config.providers", "file");
+        ssl.put(
+                "config.providers.file.class",
+                "org.apache.kafka.common.config.provider.FileConfigProvider");
+        String variable = "${file:" + Files.writeString(file("values"), "key=Hunter2") + ":key}";
+        TlsListener listener = open(SERVES, ssl);
+
+        try (var log = new CaughtLog(TlsListener.class.getName(), Level.WARNING)) {
+            listener.settings(
+                    config(ssl)
+                            .withDynamic(
+                                    Map.of(),
+                                    Map.of("listener.name.ssl.ssl.keystore.location", variable)));
+
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(variable)
+                    .doesNotContain("Hunter2");
+        }
     }
 
     @Test
