@@ -49,7 +49,7 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
                         shared.lifecycleQueue()),
                 authorization,
                 NodeTls.httpListener(config) != null,
-                authorization == null && hasAnonymousConsole(listeners));
+                () -> authorization == null && hasAnonymousConsole(listeners));
     }
 
     /// A proxy that leaves no trace cannot be told from a local browser. So by default the console
@@ -77,7 +77,7 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
         boolean sharesTls = listener.equals(NodeTls.httpListener(shared.config()));
         return new ListenerPolicy(
                 listener,
-                encryption(listener),
+                () -> encryption(listener),
                 sharesTls,
                 passwords,
                 sasl == null ? naming(listener, sharesTls) : null);
@@ -87,7 +87,7 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
         if (!shared.config().listeners().protocol(listener).isTls()) {
             return Encryption.NONE;
         }
-        var settings = new TlsSettings(shared.config(), listener);
+        var settings = new TlsSettings(shared.live().current(), listener);
         if (settings.clientAuth() == TlsSettings.ClientAuth.REQUIRED) {
             return Encryption.CLIENT_CERTIFICATE;
         }
@@ -98,7 +98,8 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
             String listener, boolean sharesTls) {
         PrincipalBuilder builder = principals.builder(listener);
         if (builder != null) {
-            return connection -> build(builder, connection);
+            boolean isTls = shared.config().listeners().protocol(listener).isTls();
+            return connection -> build(builder, connection, isTls);
         }
         if (!sharesTls) {
             return _ -> Principal.ANONYMOUS;
@@ -110,9 +111,14 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
         };
     }
 
-    private static @Nullable Principal build(PrincipalBuilder builder, ConnectionState connection) {
+    private static @Nullable Principal build(
+            PrincipalBuilder builder, ConnectionState connection, boolean isTlsListener) {
         try {
             PrincipalBuilder.Built built = builder.build(connection);
+            if (isTlsListener && connection.tls() == null) {
+                // The builder saw a plaintext client, which it may take for an internal one.
+                return Principal.ANONYMOUS;
+            }
             connection.builtAs(built);
             return built.principal();
         } catch (PrincipalBuilder.RefusedException _) {

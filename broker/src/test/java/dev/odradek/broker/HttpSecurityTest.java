@@ -8,6 +8,11 @@ import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.security.tls.TestAuthority;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +27,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.example.UserPrincipals;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -220,6 +226,50 @@ class HttpSecurityTest {
         assertThat(login.text()).contains("; Secure");
         assertThat(get(PLAIN, TOPICS, login.cookie(), TLS_PROXY).status()).isEqualTo(200);
         assertThat(get(PLAIN, TOPICS, login.cookie()).status()).isEqualTo(401);
+    }
+
+    @Test
+    void httpsFromAProxyDoesNotCoverItsPlainClients() throws Exception {
+        node.with("odradek.http.tls.listener", "web");
+        start("SASL_SSL");
+        SocketFactory proxy = https(null);
+
+        assertThat(logIn(proxy, "alice", SECRET, TLS_PROXY).status()).isEqualTo(200);
+        assertThat(logIn(proxy, "alice", SECRET, "X-Forwarded-Proto: http").status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void followsClientAuthenticationThatIsRequiredAtRunTime() throws Exception {
+        node.with("authorizer.class.name", "");
+        start("SSL");
+        assertThat(get(PLAIN, TOPICS).status()).isEqualTo(200);
+
+        var broker =
+                new AlterConfigsResource()
+                        .resourceType(ConfigResource.Type.BROKER.code())
+                        .resourceName("1");
+        broker.configs().add(new AlterableConfig().name("ssl.client.auth").value("required"));
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(broker);
+        var result = node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
+        assertThat(result.errorCode()).as("%s", result.errorMessage()).isZero();
+
+        RunningCluster.await("a login is required", () -> get(PLAIN, TOPICS).status() == 401);
+    }
+
+    @Test
+    void thePrincipalBuilderOfATlsListenerDoesNotNamePlainClients() throws Exception {
+        node.with(
+                        "listeners",
+                        "CLIENTS://127.0.0.1:0,PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0")
+                .with("principal.builder.class", UserPrincipals.ByAddress.class.getName())
+                .with("super.users", "Guest:127.0.0.1")
+                .with("odradek.http.tls.listener", "CLIENTS");
+        start("SSL");
+
+        assertThat(get(https(null), "/metrics").status()).isEqualTo(200);
+        assertThat(get(https(null), "/metrics", TLS_PROXY).status()).isEqualTo(403);
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.odradek.broker.security.acl.Authorization;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The access rules of the HTTP port. Metrics are for clients that may describe the cluster through
@@ -20,7 +21,7 @@ public record Access(
         HttpAuthenticator authenticator,
         @Nullable Authorization authorization,
         boolean requiresTls,
-        boolean hasAnonymousConsole) {
+        BooleanSupplier hasAnonymousConsole) {
     private static final String BASIC = "basic ";
 
     /// Outcome of a request for metrics.
@@ -43,7 +44,7 @@ public record Access(
     /// machine. Through a local proxy every client would appear to.
     boolean allowsAnonymousConsole(Request request) {
         String host = request.header("host");
-        return hasAnonymousConsole
+        return hasAnonymousConsole.getAsBoolean()
                 && request.peer().isLoopbackAddress()
                 && !authenticator.proxies().isForwarded(request)
                 && host != null

@@ -64,7 +64,7 @@ public record HttpAuthenticator(
             Request request, ListenerPolicy listener, PasswordLogin mechanism) {
         String https =
                 "use HTTPS (odradek.http.tls.listener) or a TLS proxy (odradek.http.trusted.proxies)";
-        return switch (listener.encryption()) {
+        return switch (listener.encryption().get()) {
             case NONE ->
                     mechanism.hidesPassword() && proxies.isExposed(request)
                             ? "SCRAM passwords must not cross the network unencrypted: " + https

@@ -5,11 +5,13 @@ import dev.odradek.broker.security.sasl.PasswordLogin;
 import dev.odradek.wire.Principal;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The requirements of one Kafka listener, which an HTTP request has to meet to be treated as a
 /// client of that listener.
 ///
+/// @param encryption as of now: `ssl.client.auth` can change at run time
 /// @param sharesTls whether the HTTP port uses this listener's TLS settings, so that a completed
 ///   handshake has passed its checks
 /// @param passwords its PLAIN and SCRAM mechanisms
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///   client; may block. Null on a SASL listener
 public record ListenerPolicy(
         String name,
-        Encryption encryption,
+        Supplier<Encryption> encryption,
         boolean sharesTls,
         List<PasswordLogin> passwords,
         @Nullable Function<ConnectionState, @Nullable Principal> naming) {
@@ -33,6 +35,6 @@ public record ListenerPolicy(
 
     /// Whether clients need no credentials.
     public boolean allowsAnonymous() {
-        return naming != null && encryption != Encryption.CLIENT_CERTIFICATE;
+        return naming != null && encryption.get() != Encryption.CLIENT_CERTIFICATE;
     }
 }

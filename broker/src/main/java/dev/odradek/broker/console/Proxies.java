@@ -48,9 +48,12 @@ public record Proxies(List<Subnet> trusted) {
     /// Whether the client used TLS, to this node or to a proxy that is trusted or on this machine.
     /// A local process that lies about it exposes nothing to the network.
     boolean isEncrypted(Request request) {
-        return request.transport().tls() != null
-                || (claimsHttps(request)
-                        && (request.peer().isLoopbackAddress() || isTrusted(request.peer())));
+        if (request.transport().tls() != null) {
+            // A proxy may accept plain HTTP and forward it by HTTPS.
+            return !"http".equalsIgnoreCase(forwarded(request, "proto"));
+        }
+        return claimsHttps(request)
+                && (request.peer().isLoopbackAddress() || isTrusted(request.peer()));
     }
 
     /// Whether the request is known to have crossed a network without encryption.

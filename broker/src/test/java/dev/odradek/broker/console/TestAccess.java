@@ -20,7 +20,7 @@ final class TestAccess {
         var listener =
                 new ListenerPolicy(
                         "CLIENTS",
-                        ListenerPolicy.Encryption.NONE,
+                        () -> ListenerPolicy.Encryption.NONE,
                         false,
                         List.of(),
                         allowsAnonymous ? _ -> Principal.ANONYMOUS : null);
@@ -32,7 +32,7 @@ final class TestAccess {
                         new HttpMeters(clock),
                         clock,
                         loop);
-        return new Access(authenticator, null, false, allowsAnonymous);
+        return new Access(authenticator, null, false, () -> allowsAnonymous);
     }
 
     static HttpPages.Transport from(InetAddress peer) {
