@@ -54,7 +54,9 @@ final class IdleChanges {
                             ? "it holds for all listeners alike; set " + setting + " instead"
                             : null;
             case FOR_TLS_LISTENERS ->
-                    speaksTls && !DynamicRules.STORES.contains(setting.name()) ? AT_START : null;
+                    speaksTls && setting.equals(SslSettings.SSL_ENGINE_FACTORY_CLASS)
+                            ? AT_START
+                            : null;
             case ACTED_ON_BY_CONTROLLERS, PROTECTS -> null;
         };
     }

@@ -17,7 +17,7 @@ public enum Standing {
     /// Listeners that speak SASL do what the properties file says for each or for all of them when
     /// the node starts; others have no use for it.
     FOR_SASL_LISTENERS,
-    /// Listeners that speak TLS do what it says; others have no use for it. Where the key store and
-    /// the trust store are can be changed at run time, for each listener.
+    /// Listeners that speak TLS do what it says; others have no use for it. A change at run time
+    /// applies to new connections, except for the engine factory.
     FOR_TLS_LISTENERS
 }

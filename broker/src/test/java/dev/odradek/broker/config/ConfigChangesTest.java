@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.config.ChangeOutcome.Accepted;
 import dev.odradek.broker.config.ChangeOutcome.Refused;
 import dev.odradek.broker.config.ConfigChange.Operation;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,6 +217,27 @@ class ConfigChangesTest {
                         "num.io.threads=9 has no effect: it is not acted upon yet",
                         "num.network.threads=4 has no effect: a node reads it from its properties"
                                 + " file when it starts; set it there and restart the node");
+    }
+
+    @Test
+    void onlyTheEngineFactoryOfATlsListenerNeedsARestart() {
+        var file = new HashMap<>(StartTest.minimal());
+        file.put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
+
+        BrokerConfig changed =
+                BrokerConfig.of(file)
+                        .withDynamic(
+                                Map.of(),
+                                Map.of(
+                                        "ssl.client.auth",
+                                        "required",
+                                        "ssl.engine.factory.class",
+                                        "org.example.Engines"));
+
+        assertThat(changed.runTimeWarnings())
+                .singleElement()
+                .asString()
+                .startsWith("ssl.engine.factory.class=");
     }
 
     /// Nobody can change the others while a node runs.
