@@ -17,6 +17,11 @@ public final class Home {
         return path("odradek.clients", "target/clients");
     }
 
+    /// Folder with the jars of an older release of Kafka's broker.
+    public static Path olderKafka() {
+        return path("odradek.older.kafka", "target/older-kafka").toAbsolutePath().normalize();
+    }
+
     /// Folder with the `node_modules` of the npm clients; `.ci/clients` fills it.
     public static Path npm() {
         return path("odradek.npm", "target/npm").toAbsolutePath().normalize();

@@ -68,6 +68,7 @@ public final class Node implements AutoCloseable {
     private final Map<String, String> properties;
     private final Map<String, String> environment = new TreeMap<>();
     private List<String> kafkaJvm = SERVER_JVM;
+    private @Nullable Path kafkaJars;
     private int starts;
     private @Nullable Child process;
 
@@ -202,6 +203,13 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /// Runs [Kind#KAFKA] and its storage tool from the jars in a folder, which hold another
+    /// release.
+    public Node kafkaJars(Path folder) {
+        kafkaJars = folder;
+        return this;
+    }
+
     /// Formats the data directory with `by`'s storage tool, as that of a cluster's only controller.
     public Node format(Kind by) {
         return format(by, List.of("--standalone"));
@@ -316,15 +324,19 @@ public final class Node implements AutoCloseable {
         };
     }
 
-    /// Adds the jars of the variable `CLASSPATH`, as the scripts do.
+    /// Applies [#kafkaJars], and adds the jars of the variable `CLASSPATH`, as the scripts do.
     private List<String> withClassPath(List<String> command) {
-        String added = environment.get("CLASSPATH");
-        if (added == null) {
-            return command;
-        }
         var whole = new ArrayList<>(command);
-        int at = whole.indexOf("-cp") + 1;
-        whole.set(at, whole.get(at) + File.pathSeparator + added);
+        if (kafkaJars != null) {
+            // The shared archives belong to the usual class path.
+            whole.removeIf(word -> word.startsWith("-XX:") && word.contains("SharedArchive"));
+            whole.set(whole.indexOf("-cp") + 1, kafkaJars + File.separator + "*");
+        }
+        String added = environment.get("CLASSPATH");
+        if (added != null) {
+            int at = whole.indexOf("-cp") + 1;
+            whole.set(at, whole.get(at) + File.pathSeparator + added);
+        }
         return whole;
     }
 

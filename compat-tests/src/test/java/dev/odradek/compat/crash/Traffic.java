@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /// Stock clients at work on a topic of a cluster while a test hurts it: idempotent producers with
@@ -28,8 +30,7 @@ public final class Traffic implements AutoCloseable {
     private final List<Writer> writers = new ArrayList<>();
     private final History along;
     private final Reader reader;
-    private final GroupReader classicGroup;
-    private final GroupReader consumerGroup;
+    private final Map<String, GroupReader> groups = new TreeMap<>();
     private final long beginning = System.nanoTime();
 
     /// How much there is of it.
@@ -53,7 +54,7 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    private Traffic(Cluster cluster, Plan plan, long seed) {
+    private Traffic(Cluster cluster, Plan plan, long seed, List<String> groupProtocols) {
         this.cluster = cluster;
         this.topics = new Topics(cluster.bootstrap());
         this.topic = plan.topic();
@@ -69,14 +70,23 @@ public final class Traffic implements AutoCloseable {
         }
         this.along = History.alongside(strands());
         this.reader = Reader.follow(cluster.bootstrap(), along);
-        this.classicGroup = GroupReader.start(cluster.bootstrap(), topic, "classic", GROUP_MEMBERS);
-        this.consumerGroup =
-                GroupReader.start(cluster.bootstrap(), topic, "consumer", GROUP_MEMBERS);
+        for (String protocol : groupProtocols) {
+            groups.put(
+                    protocol,
+                    GroupReader.start(cluster.bootstrap(), topic, protocol, GROUP_MEMBERS));
+        }
     }
 
     /// Makes the topic, starts the clients and waits until each partition had acknowledgements.
     public static Traffic start(Cluster cluster, Plan plan, long seed) {
-        var traffic = new Traffic(cluster, plan, seed);
+        var traffic = new Traffic(cluster, plan, seed, List.of("classic", "consumer"));
+        traffic.awaitFlow();
+        return traffic;
+    }
+
+    /// As [#start], for a cluster that lacks the consumer group protocol of Kafka 4.
+    public static Traffic startWithClassicGroup(Cluster cluster, Plan plan, long seed) {
+        var traffic = new Traffic(cluster, plan, seed, List.of("classic"));
         traffic.awaitFlow();
         return traffic;
     }
@@ -110,7 +120,7 @@ public final class Traffic implements AutoCloseable {
 
     /// A member of the group of the new protocol dies, and another comes.
     public void replaceMember() {
-        consumerGroup.replaceMember();
+        Objects.requireNonNull(groups.get("consumer")).replaceMember();
     }
 
     /// Lets the clients work for a while.
@@ -124,8 +134,10 @@ public final class Traffic implements AutoCloseable {
     public void check(String when) {
         writers.forEach(Writer::check);
         assertThat(along.complaints()).as("read along, %s", when).isEmpty();
-        assertThat(classicGroup.complaints()).as("read by a group, %s", when).isEmpty();
-        assertThat(consumerGroup.complaints()).as("read by a new group, %s", when).isEmpty();
+        groups.forEach((protocol, group) ->
+                assertThat(group.complaints())
+                        .as("read by a %s group, %s", protocol, when)
+                        .isEmpty());
     }
 
     /// What became of it all.
@@ -157,8 +169,7 @@ public final class Traffic implements AutoCloseable {
         writers.forEach(Writer::finish);
         double seconds = (System.nanoTime() - beginning) / 1e9;
         reader.finish();
-        classicGroup.finish();
-        consumerGroup.finish();
+        groups.values().forEach(GroupReader::finish);
         var afterwards = History.afterwards(strands());
         Reader.readAll(cluster.bootstrap(), afterwards);
         afterwards.holdsWhatWasReadBy(along);
@@ -205,8 +216,7 @@ public final class Traffic implements AutoCloseable {
     public void close() {
         writers.forEach(Writer::abandonLater);
         reader.close();
-        classicGroup.close();
-        consumerGroup.close();
+        groups.values().forEach(GroupReader::close);
         writers.forEach(Writer::close);
     }
 }
