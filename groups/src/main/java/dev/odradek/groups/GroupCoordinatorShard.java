@@ -119,6 +119,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                         directory,
                         groupId -> new ClassicGroup(groupId, ClassicGroup.NO_TIMESTAMP),
                         name -> surroundings.topics().get().idOf(name),
+                        () -> surroundings.topics().get().offsetsCarryTopicIds(),
                         settings.offsets(),
                         undo,
                         events);

@@ -50,6 +50,17 @@ class CommittedOffsetsTest {
         return error(scenario.commit(commitRequest(memberId, generation, offset, ""), 9).get());
     }
 
+    @Test
+    void writesTheRecordVersionThatEveryBrokerCanRead() {
+        assertThat(commit("", -1, 5)).isEqualTo(ErrorCode.NONE);
+        assertThat(scenario.log().getLast().valueVersion()).isEqualTo((short) 4);
+
+        scenario.topics().withOldBrokers();
+
+        assertThat(commit("", -1, 6)).isEqualTo(ErrorCode.NONE);
+        assertThat(scenario.log().getLast().valueVersion()).isEqualTo((short) 3);
+    }
+
     /// A consumer in generation 1 that reads `topics`, stable.
     private String consumer(String... topics) {
         var request = joinRequest("", null);

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class ScenarioTopics implements RegexResolver {
     private record Topic(Uuid id, int partitions) {}
 
-    private record View(long version, long newestTopicVersion, Map<String, Topic> topics)
+    private record View(
+            long version,
+            long newestTopicVersion,
+            Map<String, Topic> topics,
+            boolean offsetsCarryTopicIds)
             implements TopicsView {
         @Override
         public long contentVersion() {
@@ -65,7 +69,7 @@ public final class ScenarioTopics implements RegexResolver {
         }
     }
 
-    private View view = new View(1, 1, Map.of());
+    private View view = new View(1, 1, Map.of(), true);
     private final Map<String, Integer> deletions = new HashMap<>();
     private final Set<String> hidden = new TreeSet<>();
     private final Queue<Runnable> lookups = new ArrayDeque<>();
@@ -91,14 +95,29 @@ public final class ScenarioTopics implements RegexResolver {
         Uuid id = id(name, deletions.getOrDefault(name, 0));
         boolean isNew = topics.put(name, new Topic(id, partitions)) == null;
         long version = view.version() + 1;
-        view = new View(version, isNew ? version : view.newestTopicVersion(), topics);
+        view =
+                new View(
+                        version,
+                        isNew ? version : view.newestTopicVersion(),
+                        topics,
+                        view.offsetsCarryTopicIds());
     }
 
     public void delete(String name) {
         var topics = new TreeMap<>(view.topics());
         topics.remove(name);
         deletions.merge(name, 1, Integer::sum);
-        view = new View(view.version() + 1, view.newestTopicVersion(), topics);
+        view =
+                new View(
+                        view.version() + 1,
+                        view.newestTopicVersion(),
+                        topics,
+                        view.offsetsCarryTopicIds());
+    }
+
+    /// As while the cluster may have brokers of Kafka 3.3.
+    public void withOldBrokers() {
+        view = new View(view.version(), view.newestTopicVersion(), view.topics(), false);
     }
 
     /// Whether searches find anything out.

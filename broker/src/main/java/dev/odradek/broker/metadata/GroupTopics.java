@@ -4,6 +4,7 @@ import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicChange;
 import dev.odradek.metadata.TopicImage;
@@ -83,6 +84,11 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
                 }
             }
             return racks;
+        }
+
+        @Override
+        public boolean offsetsCarryTopicIds() {
+            return image.features().metadataVersionOrMinimum().isAtLeast(MetadataVersion.V3_5_IV0);
         }
     }
 }

@@ -33,4 +33,8 @@ public interface TopicsView {
     ///
     /// @param topicId of a topic that exists
     List<String> racks(Uuid topicId, int partition);
+
+    /// Whether every broker of the cluster can read committed offsets that carry a topic id. Kafka
+    /// before 3.4.1 fails to load a partition of `__consumer_offsets` that has one (KIP-915).
+    boolean offsetsCarryTopicIds();
 }

@@ -29,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +58,13 @@ public final class GroupOffsets {
 
     /// @param newSimpleGroup an empty group for offsets that are committed without one
     /// @param topicIds of topics by name, [Uuid#ZERO] for those that do not exist
+    /// @param writesTopicIds whether offset records may carry the topic id
     /// @param events told how many offsets came and went
     public GroupOffsets(
             GroupDirectory directory,
             Function<String, Group> newSimpleGroup,
             Function<String, Uuid> topicIds,
+            BooleanSupplier writesTopicIds,
             CommittedOffsetSettings settings,
             UndoLog undo,
             ObjIntConsumer<GroupEvent> events) {
@@ -72,7 +75,7 @@ public final class GroupOffsets {
         this.events = events;
         offsets = new OffsetTable(undo);
         transactions = new OpenTransactions(undo);
-        offsetCommit = new OffsetCommit(settings, topicIds);
+        offsetCommit = new OffsetCommit(settings, topicIds, writesTopicIds);
         offsetFetch = new OffsetFetch(offsets, transactions, topicIds);
     }
 

@@ -9,6 +9,7 @@ import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,15 @@ final class OffsetCommit {
 
     private final CommittedOffsetSettings settings;
     private final Function<String, Uuid> topicIds;
+    private final BooleanSupplier writesTopicIds;
 
-    OffsetCommit(CommittedOffsetSettings settings, Function<String, Uuid> topicIds) {
+    OffsetCommit(
+            CommittedOffsetSettings settings,
+            Function<String, Uuid> topicIds,
+            BooleanSupplier writesTopicIds) {
         this.settings = settings;
         this.topicIds = topicIds;
+        this.writesTopicIds = writesTopicIds;
     }
 
     OffsetCommitResponse commit(OffsetCommitRequest request, CoordinatorResult result) {
@@ -59,7 +65,12 @@ final class OffsetCommit {
                                     topic.topicId(),
                                     -1);
                     var partition = new TopicPartition(topic.name(), asked.partitionIndex());
-                    result.append(OffsetRecords.commit(request.groupId(), partition, committed));
+                    result.append(
+                            OffsetRecords.commit(
+                                    request.groupId(),
+                                    partition,
+                                    committed,
+                                    writesTopicIds.getAsBoolean()));
                 }
             }
         }
@@ -93,7 +104,12 @@ final class OffsetCommit {
                                     topicId,
                                     -1);
                     var partition = new TopicPartition(topic.name(), asked.partitionIndex());
-                    result.append(OffsetRecords.commit(request.groupId(), partition, committed));
+                    result.append(
+                            OffsetRecords.commit(
+                                    request.groupId(),
+                                    partition,
+                                    committed,
+                                    writesTopicIds.getAsBoolean()));
                 }
             }
         }

@@ -10,12 +10,17 @@ import dev.odradek.wire.coordinator.OffsetCommitValue;
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers.
 public final class OffsetRecords {
     private static final int VERSION_WITH_EXPIRY = 1;
+    private static final int VERSION_WITHOUT_TOPIC_ID = 3;
     private static final int VERSION = 4;
 
     private OffsetRecords() {}
 
+    /// @param withTopicId false while a broker of the cluster may be unable to read that version
     static CoordinatorRecord commit(
-            String groupId, TopicPartition partition, CommittedOffset committed) {
+            String groupId,
+            TopicPartition partition,
+            CommittedOffset committed,
+            boolean withTopicId) {
         var value =
                 new OffsetCommitValue()
                         .offset(committed.offset())
@@ -25,8 +30,9 @@ public final class OffsetRecords {
                         .expireTimestamp(committed.expiresAtMs())
                         .topicId(committed.topicId());
         boolean expires = committed.expiresAtMs() != CommittedOffset.NEVER;
+        int version = withTopicId ? VERSION : VERSION_WITHOUT_TOPIC_ID;
         return CoordinatorRecord.of(
-                key(groupId, partition), value, expires ? VERSION_WITH_EXPIRY : VERSION);
+                key(groupId, partition), value, expires ? VERSION_WITH_EXPIRY : version);
     }
 
     static CoordinatorRecord tombstone(String groupId, TopicPartition partition) {
