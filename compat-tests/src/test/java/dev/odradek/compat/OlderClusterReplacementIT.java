@@ -63,10 +63,10 @@ class OlderClusterReplacementIT {
             throws InterruptedException, ExecutionException {
         try (var cluster = olderCluster(voters)) {
             cluster.format().start();
-            var plan = Traffic.Plan.usual("replaced");
+            var plan = Traffic.Plan.usual("replaced").at(150);
             try (var traffic = Traffic.startWithClassicGroup(cluster, plan, SEED);
                     var transactor = Transactor.start(cluster.bootstrap(), "transactional");
-                    var changes = Changes.start(cluster.bootstrap(), Duration.ofSeconds(1))) {
+                    var changes = Changes.start(cluster.bootstrap(), Duration.ofSeconds(10))) {
                 var load = new Load(new Topics(cluster.bootstrap()), traffic, transactor);
                 load.awaitProgress("on Kafka alone");
 

@@ -21,7 +21,7 @@ public final class Transactor implements AutoCloseable {
     private static final int PARTITIONS = 3;
     private static final int RECORDS_PER_TRANSACTION = 12;
     private static final int ABORT_EVERY = 4;
-    private static final long PAUSE_MS = 50;
+    private static final long PAUSE_MS = 100;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final String bootstrap;
