@@ -100,7 +100,7 @@ class OlderClusterReplacementIT {
         void replace(Member member, Kind successor) {
             member.stop();
             // Three replicas, one of them on the stopped broker.
-            topics.create("without-" + member.kind() + "-" + member.id(), 1, Map.of());
+            topics.create("without-process-" + member.pid(), 1, Map.of());
             awaitProgress("while " + member + " is stopped");
             member.become(successor).start();
             traffic.awaitInSync();
