@@ -290,6 +290,8 @@ final class SharePartition implements PartitionListener {
             return NoTurn.CLOSED;
         }
         if (!hasMore()) {
+            // A reader that tries again, for example after the log start has moved, holds the turn.
+            end(reader);
             boolean isFull = inFlight.size() > 0 && inFlight.size() >= config().recordLocksMax();
             return isFull ? NoTurn.CLOSED : NoTurn.NOTHING_TO_READ;
         }

@@ -574,6 +574,20 @@ class ShareFetchServiceTest {
     }
 
     @Test
+    void fetchThatFindsAllRecordsDeletedReleasesItsTurn() {
+        append(batch("a"));
+        append(batch("b"));
+        ShareMember member = member("m1");
+        now(member.fetch(wanting(1, 500)));
+        partition.deleteRecordsBefore(2, _ -> {});
+        assertThat(acquired(now(member.fetch(wanting(10, 0))))).isEmpty();
+
+        append(batch("c"));
+
+        assertThat(acquired(now(member.fetch(wanting(10, 0))))).containsExactly("2-2/1");
+    }
+
+    @Test
     void committedRecordsOnlyWhereTheGroupSaysSo() {
         config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true);
         append(TestLogs.transactional(7, 0, "aborted"));
