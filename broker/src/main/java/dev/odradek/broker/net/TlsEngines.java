@@ -13,6 +13,7 @@ import dev.odradek.broker.security.tls.TlsListener;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -70,6 +71,10 @@ public final class TlsEngines {
         this.workers = workers;
         this.clock = clock;
         this.quickAtNanos = new AtomicLong(clock.nanoTime());
+        if (JvmTlsPolicy.isUnderstood()) {
+            // Loads the native library while this thread determines the JVM's policy.
+            workers.execute(OpenSsl::isAvailable);
+        }
         listener.follow(credentials -> use(listener.use(), credentials));
     }
 
