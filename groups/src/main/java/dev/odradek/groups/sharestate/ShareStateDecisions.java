@@ -40,7 +40,7 @@ final class ShareStateDecisions {
         var answer =
                 new InitializeShareGroupStateResponse.PartitionResult().partition(key.partition());
         ShareState before = shard.state(key);
-        if (before != null && shard.hasProgress(key) && isDuplicate(asked, before)) {
+        if (before != null && isDuplicate(asked, before, shard.hasProgress(key))) {
             return answer;
         }
         var state =
@@ -58,11 +58,17 @@ final class ShareStateDecisions {
     }
 
     /// Only a reset discards progress, and a reset has an offset and a new state epoch: the group
-    /// epoch rises when the members that made the progress leave.
+    /// epoch rises when the members that made the progress leave. A stored start offset counts as
+    /// progress within its epoch, because a lone snapshot does not show who set it.
     private static boolean isDuplicate(
-            InitializeShareGroupStateRequest.PartitionData request, ShareState state) {
-        return request.startOffset() == UNKNOWN
-                || (request.stateEpoch() != NO_EPOCH && request.stateEpoch() == state.stateEpoch());
+            InitializeShareGroupStateRequest.PartitionData request,
+            ShareState state,
+            boolean hasProgress) {
+        boolean sameEpoch = request.stateEpoch() == state.stateEpoch();
+        if (request.startOffset() == UNKNOWN) {
+            return hasProgress || (sameEpoch && state.startOffset() != UNKNOWN);
+        }
+        return hasProgress && sameEpoch && request.stateEpoch() != NO_EPOCH;
     }
 
     /// Merges a leader's changes into the state. Writes can arrive out of order after a time-out,

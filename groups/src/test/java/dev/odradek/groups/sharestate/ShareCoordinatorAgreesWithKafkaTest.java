@@ -166,6 +166,13 @@ class ShareCoordinatorAgreesWithKafkaTest {
                 // A duplicate, for which Kafka discards the progress.
                 return;
             }
+            if (state != null
+                    && startOffset == -1
+                    && stateEpoch == state.stateEpoch()
+                    && state.startOffset() != -1) {
+                // A duplicate, for which Kafka discards the start offset.
+                return;
+            }
             compare(
                     ShareStateApis.INITIALIZE,
                     topicId,

@@ -166,10 +166,16 @@ class ShareCoordinatorShardTest {
         assertThat(read().stateBatches()).isEmpty();
     }
 
-    @Test
-    void keepsStoredStartOffsetWhenInitializationIsRepeated() {
+    /// The number of writes decides whether a snapshot alone survives the pruning.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void keepsStoredStartOffsetWhenInitializationIsRepeated(int writes) {
         initialize(0, 1, -1);
-        write(data(0, 0).stateBatches(List.of()).stateEpoch(1).startOffset(40));
+        for (int i = 0; i < writes; i++) {
+            write(data(0, 0).stateBatches(List.of()).stateEpoch(1).startOffset(40));
+        }
+        scenario.advance(PRUNE_MS, _ -> {});
+        scenario.load();
 
         initialize(0, 1, -1);
 
