@@ -88,7 +88,10 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
 
         @Override
         public boolean offsetsCarryTopicIds() {
-            return image.features().metadataVersionOrMinimum().isAtLeast(MetadataVersion.V3_5_IV0);
+            return image.features()
+                    .metadataVersion()
+                    .orElse(MetadataVersion.LATEST_PRODUCTION)
+                    .isAtLeast(MetadataVersion.V3_5_IV0);
         }
     }
 }
