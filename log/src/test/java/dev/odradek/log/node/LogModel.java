@@ -32,6 +32,8 @@ final class LogModel {
         long divergesAt = Long.MAX_VALUE;
         // Whether the truncation that left it behind has not returned.
         boolean duringCall;
+        // The log's end before that truncation. A compacted log may end after its last batch.
+        long endBeforeTruncation;
 
         Version(
                 List<ModelBatch> batches,
@@ -48,7 +50,7 @@ final class LogModel {
 
         long end() {
             long last = batches.isEmpty() ? 0 : batches.getLast().nextOffset();
-            return Math.max(last, certain);
+            return Math.max(Math.max(last, certain), endBeforeTruncation);
         }
     }
 
@@ -181,6 +183,7 @@ final class LogModel {
         var left = new Version(current.batches, current.history, promised, certain, startAtMost);
         left.divergesAt = divergesAt;
         left.duringCall = true;
+        left.endBeforeTruncation = end;
         earlier.add(left);
         current.promised = Math.min(current.promised, divergesAt);
         current.certain = Math.min(current.certain, divergesAt);
