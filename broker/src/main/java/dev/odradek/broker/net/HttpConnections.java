@@ -3,6 +3,7 @@ package dev.odradek.broker.net;
 import io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.stream.Stream;
 
 /// Bounds the connections of the HTTP port. A new connection is never rejected, because it may be a
 /// health check: at the limit an older one is closed instead.
@@ -31,6 +32,13 @@ final class HttpConnections {
                     waiting.remove(channel);
                     busy.remove(channel);
                 });
+    }
+
+    void closeAll() {
+        // Closing a connection removes it from its set.
+        for (Channel channel : Stream.concat(waiting.stream(), busy.stream()).toList()) {
+            var _ = channel.close();
+        }
     }
 
     /// The connection has sent a complete request.

@@ -35,7 +35,7 @@ final class HttpListener extends ChannelInitializer<Channel> {
     }
 
     /// @param tls null to serve plain HTTP only
-    /// @return the listening channel
+    /// @return the listening channel; closing it closes its connections too
     /// @throws IOException when the address cannot be bound
     static Channel open(
             EventLoop loop,
@@ -45,18 +45,21 @@ final class HttpListener extends ChannelInitializer<Channel> {
             @Nullable TlsEngines tls,
             HttpPages pages)
             throws IOException {
+        var listener = new HttpListener(tls, pages);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop, loop)
                         .channel(type)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.ALLOCATOR, allocator)
-                        .childHandler(new HttpListener(tls, pages))
+                        .childHandler(listener)
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(bound.cause());
         }
+        // An event loop that shuts down does not reliably close its channels.
+        bound.channel().closeFuture().addListener(_ -> listener.connections.closeAll());
         return bound.channel();
     }
 
