@@ -81,7 +81,7 @@ public final class NodeSettings {
                     .clusterWide()
                     .low()
                     .doc(
-                            "Names of the providers that fill in ${provider:path:key} in this file and in broker settings that are changed at run time; each has config.providers.NAME.class.");
+                            "Names of the providers that resolve ${provider:path:key} in static and dynamic broker settings; each has config.providers.NAME.class.");
 
     public static final Setting<Long> SERVER_MAX_STARTUP_TIME_MS =
             TABLE.longOf("server.max.startup.time.ms", Long.MAX_VALUE)
