@@ -21,6 +21,7 @@ import dev.odradek.wire.Principal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,8 @@ class PluginsTest {
     @AfterEach
     void close() {
         plugins.close();
+        // A provider that stays in front would move later TLS tests to the JDK's engine.
+        Security.removeProvider(new UserMechanism().getProvider().getName());
     }
 
     private static BrokerConfig with(String setting, Class<?> named) {

@@ -309,7 +309,8 @@ class TokenSetupTest {
         Files.writeString(file, "no key");
         assertRefused(KEY, file.toString(), "its private key is damaged");
 
-        Files.writeString(file, pem(rsa).replace("PRIVATE KEY", "RSA PRIVATE KEY"));
+        Files.writeString(
+                file, "-----BEGIN RSA PRIVATE KEY-----\nAQ==\n-----END RSA PRIVATE KEY-----\n");
         assertRefused("openssl pkcs8 -topk8");
 
         Files.writeString(file, pem(rsa).replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
