@@ -27,6 +27,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import org.apache.kafka.common.security.oauthbearer.ClientCredentialsJwtRetriever;
@@ -121,6 +126,22 @@ class TokenSetupTest {
         return "-----BEGIN PRIVATE KEY-----\n"
                 + Base64.getMimeEncoder().encodeToString(pair.getPrivate().getEncoded())
                 + "\n-----END PRIVATE KEY-----\n";
+    }
+
+    private static String encryptedPem(KeyPair pair, String passphrase) throws Exception {
+        String algorithm = "PBEWithSHA1AndDESede";
+        Cipher cipher = Cipher.getInstance(algorithm);
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                SecretKeyFactory.getInstance(algorithm)
+                        .generateSecret(new PBEKeySpec(passphrase.toCharArray())),
+                new PBEParameterSpec(new byte[8], 1));
+        var key =
+                new EncryptedPrivateKeyInfo(
+                        cipher.getParameters(), cipher.doFinal(pair.getPrivate().getEncoded()));
+        return "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(key.getEncoded())
+                + "\n-----END ENCRYPTED PRIVATE KEY-----\n";
     }
 
     /// Writes a file that the node may read.
@@ -313,10 +334,10 @@ class TokenSetupTest {
                 file, "-----BEGIN RSA PRIVATE KEY-----\nAQ==\n-----END RSA PRIVATE KEY-----\n");
         assertRefused("openssl pkcs8 -topk8");
 
-        Files.writeString(file, pem(rsa).replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
+        Files.writeString(file, encryptedPem(rsa, "secret"));
         assertRefused("is encrypted: set " + ASSERTION + "private.key.passphrase");
         settings.put(ASSERTION + "private.key.passphrase", "open sesame");
-        assertRefused("damaged");
+        assertRefused(ASSERTION + "private.key.passphrase");
 
         Files.delete(file);
         assertRefused(KEY, file.toString(), "there is no such file");
