@@ -92,9 +92,8 @@ final class FrameCases {
                         frame(
                                 headerWithTags(METADATA, 12, bytes(2, 5, 0, 5, 0)),
                                 metadataBody(12))),
-                better(
+                same(
                         "two million times the tag 0",
-                        "0",
                         CLOSE,
                         frame(headerWithTags(METADATA, 12, zeroTags(2_000_000)), metadataBody(12))),
                 same(
