@@ -35,10 +35,10 @@ class PathsIT {
             textBlock =
                     """
                     kafka-storage.sh      | random-uuid      | 0 | [A-Za-z0-9_-]{22}
-                    kafka-server-start.sh | --version        | 0 | 4\\.3\\.1
+                    kafka-server-start.sh | --version        | 0 | 4\\.3\\.2
                     kafka-server-stop.sh  | --help           | 1 | USAGE: .*
-                    kafka-run-class.sh    | kafka.Kafka --version | 0 | 4\\.3\\.1
-                    kafka-topics.sh       | --version        | 0 | 4\\.3\\.1
+                    kafka-run-class.sh    | kafka.Kafka --version | 0 | 4\\.3\\.2
+                    kafka-topics.sh       | --version        | 0 | 4\\.3\\.2
                     trogdor.sh            | ''                | 1 | USAGE: .*
                     odradek-cluster.sh    | status /not/there | 3 | no cluster in /not/there
                     odradek-simulate.sh   | ''               | 2 | Runs simulated clusters .*
@@ -67,8 +67,8 @@ class PathsIT {
             textBlock =
                     """
                     kafka-storage.sh      | random-uuid | [A-Za-z0-9_-]{22}
-                    kafka-server-start.sh | --version   | 4\\.3\\.1
-                    kafka-topics.sh       | --version   | 4\\.3\\.1
+                    kafka-server-start.sh | --version   | 4\\.3\\.2
+                    kafka-topics.sh       | --version   | 4\\.3\\.2
                     """)
     void theFolderOfTheScriptsMayBeALink(String script, String arguments, String line) {
         Child.Ended ended =

@@ -142,7 +142,7 @@ class QuickStartIT {
                 .matches(
                         "\\[.{23}] INFO Ready on 127\\.0\\.0\\.1:"
                                 + port
-                                + ": Odradek [0-9.]+ \\(Apache Kafka 4\\.3\\.1\\), started in"
+                                + ": Odradek [0-9.]+ \\(Apache Kafka 4\\.3\\.2\\), started in"
                                 + " [0-9]+ ms; try: bin/kafka-topics\\.sh --bootstrap-server"
                                 + " 127\\.0\\.0\\.1:"
                                 + port
