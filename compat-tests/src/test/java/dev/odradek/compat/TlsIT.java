@@ -108,6 +108,8 @@ class TlsIT {
                 for (var record : consumer.poll(Duration.ofMillis(200))) {
                     assertThat(record.value()).isEqualTo(record(read));
                     read++;
+                    // Only a stall fails the test: this JVM decrypts slowly on a busy machine.
+                    deadline = System.nanoTime() + PATIENCE.toNanos();
                 }
             }
         }

@@ -69,10 +69,10 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    /// Runs a command to its end, which must come within a minute and a half.
+    /// Runs a command to its end, which must come within four minutes.
     public static Ended run(Path directory, Map<String, String> environment, List<String> command) {
         try (Child child = start(directory, "command", environment, command)) {
-            int status = child.awaitExit(Duration.ofSeconds(90));
+            int status = child.awaitExit(Duration.ofMinutes(4));
             return new Ended(status, child.out(), child.err());
         }
     }
