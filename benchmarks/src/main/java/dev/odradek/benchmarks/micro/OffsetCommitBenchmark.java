@@ -85,13 +85,8 @@ public class OffsetCommitBenchmark extends PartBenchmark {
                                 _ -> new StreamsSettings.OfGroup(45_000, 5_000, 1_000, 3_000, 0)),
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operation = GroupOperations.of(settings).of(Apis.OFFSET_COMMIT);
-        // No member comes, so nobody asks for topics.
-        var surroundings =
-                new ConsumerGroups.Surroundings(
-                        () -> {
-                            throw new IllegalStateException("no topics here");
-                        },
-                        (_, _, _) -> {});
+        var topics = new SingleTopic("orders", TOPIC, partitions);
+        var surroundings = new ConsumerGroups.Surroundings(() -> topics, (_, _, _) -> {});
         var groups =
                 new GroupCoordinatorShard(
                         settings,
