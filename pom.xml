@@ -76,6 +76,8 @@
 
     <!-- One line is all a test run prints about itself; what a test needs on its JVM's command line goes here. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
+    <test.tags>!long</test.tags>
   </properties>
 
   <dependencyManagement>
@@ -188,6 +190,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>1C</forkCount>
             <!-- Simulations take longest, and so begin early. -->
@@ -201,6 +204,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -306,11 +310,19 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- `-Dtest=` names any test, KillIT too: surefire runs it, and nothing else runs. -->
+    <!-- Runs only the tests tagged `long`, which the default build excludes. -->
+    <profile>
+      <id>long</id>
+      <properties><test.tags>long</test.tags></properties>
+    </profile>
+    <!-- `-Dtest=` names any test, even an *IT or one tagged `long`: surefire runs it, and nothing else runs. -->
     <profile>
       <id>named-tests-alone</id>
       <activation><property><name>test</name></property></activation>
-      <properties><skipITs>true</skipITs></properties>
+      <properties>
+        <skipITs>true</skipITs>
+        <test.tags>any() | none()</test.tags>
+      </properties>
     </profile>
     <!-- Formatting needs a JDK of at least 21 under Maven itself; `JAVA_HOME=<jdk 25> mvn spotless:apply` mends. -->
     <profile>

@@ -191,7 +191,7 @@
             <id>integration-tests-alone</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; (${test.tags})</groups>
             </configuration>
           </execution>
         </executions>
