@@ -178,7 +178,7 @@
             <id>integration-tests</id>
             <configuration>
               <forkCount>3</forkCount>
-              <!-- Those of `start`, the shortest, come last. -->
+              <!-- By package: `start` has the shortest classes and comes last, so the forks finish together. -->
               <runOrder>alphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
               <systemPropertyVariables>

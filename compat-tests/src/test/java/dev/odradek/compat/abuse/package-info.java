@@ -1,5 +1,6 @@
-/// Clients that mean no good, a stock client that works beside them, and what both see of the time.
-/// Threads: [PacedClient] and [SlowSender] have their own; the rest belongs to the test's.
+/// Abusive clients against a node, beside a stock client whose latency they must not affect.
+///
+/// Threads: [PacedClient] and [SlowSender] have their own; everything else runs on the test thread.
 @NullMarked
 package dev.odradek.compat.abuse;
 

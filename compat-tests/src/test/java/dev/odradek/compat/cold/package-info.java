@@ -1,5 +1,7 @@
-/// A reader of what is on the device only, and producers whose time it must not take. Threads:
-/// [PacedProducers] has its own; a [ColdReader] is a process; the rest belongs to the test's.
+/// The effect on producer latency of a consumer whose backlog is not in the page cache.
+///
+/// Threads: [PacedProducers] has its own, and a [ColdReader] is a process; everything else runs on
+/// the test thread.
 @NullMarked
 package dev.odradek.compat.cold;
 

@@ -2,8 +2,8 @@ package dev.odradek.compat.directory;
 
 import static dev.odradek.compat.directory.ClusterView.get;
 
-import dev.odradek.compat.crash.Topics;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.traffic.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

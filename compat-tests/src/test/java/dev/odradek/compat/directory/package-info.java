@@ -1,4 +1,5 @@
-/// What the tests put into a node's data directory, and all that clients can see of it afterwards.
+/// Compatibility of data directories: Apache Kafka and Odradek open, serve and compact what the
+/// other wrote.
 @NullMarked
 package dev.odradek.compat.directory;
 

@@ -29,7 +29,7 @@ public enum ClientRelease {
     /// The release we compare with.
     CURRENT("4.3.2");
 
-    private static final String PROGRAMS = "dev.odradek.compat.client.";
+    private static final String PROGRAMS = "dev.odradek.compat.clients.programs.";
 
     private final String version;
 

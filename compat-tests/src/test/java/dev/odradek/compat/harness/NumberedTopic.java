@@ -1,6 +1,6 @@
 package dev.odradek.compat.harness;
 
-import dev.odradek.compat.client.Produce;
+import dev.odradek.compat.clients.programs.Produce;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -31,7 +31,7 @@ public final class OldJava {
     public static Child.Ended run(
             Path directory, ClientRelease release, String program, List<String> arguments) {
         String java = find().toString();
-        String mainClass = "dev.odradek.compat.client." + program;
+        String mainClass = "dev.odradek.compat.clients.programs." + program;
         try {
             var paths = new ArrayList<>(List.of(compiled(directory, mainClass)));
             paths.addAll(release.paths());

@@ -1,4 +1,5 @@
-/// Requests that no stock client sends, byte by byte, and what a server answers to them.
+/// Malformed requests that no stock client sends, and the responses that Apache Kafka and Odradek
+/// return to them.
 @NullMarked
 package dev.odradek.compat.hostile;
 

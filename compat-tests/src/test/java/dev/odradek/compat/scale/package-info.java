@@ -1,4 +1,4 @@
-/// Load and observation for tests of a node on a large machine.
+/// A node with many partitions or many processors.
 @NullMarked
 package dev.odradek.compat.scale;
 

@@ -1,8 +1,8 @@
 package dev.odradek.compat.soak;
 
-import dev.odradek.compat.crash.Writers;
 import dev.odradek.compat.harness.DiskFaults;
 import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,6 +1,6 @@
 package dev.odradek.compat.soak;
 
-import dev.odradek.compat.crash.Figures;
+import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Vitals;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.crash.Writers;
 import dev.odradek.compat.harness.Certificates;
 import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.DiskFaults;
@@ -12,6 +11,7 @@ import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
 import dev.odradek.compat.harness.Vitals;
+import dev.odradek.compat.traffic.Writers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package dev.odradek.compat.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.compat.crash.History;
-import dev.odradek.compat.crash.Keeping;
-import dev.odradek.compat.crash.Reader;
-import dev.odradek.compat.crash.Strand;
-import dev.odradek.compat.crash.Writer;
-import dev.odradek.compat.crash.Writers;
+import dev.odradek.compat.traffic.History;
+import dev.odradek.compat.traffic.Keeping;
+import dev.odradek.compat.traffic.Reader;
+import dev.odradek.compat.traffic.Strand;
+import dev.odradek.compat.traffic.Writer;
+import dev.odradek.compat.traffic.Writers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
-/// The parts of the soak test: a cluster with faulty disks, its clients, and samples of its memory.
+/// The soak test and its parts: a cluster with faulty disks, its clients, and samples of its
+/// memory.
 ///
-/// Threads: clients have their own; everything else belongs to the test's thread.
+/// Threads: clients have their own; everything else runs on the test thread.
 @NullMarked
 package dev.odradek.compat.soak;
 

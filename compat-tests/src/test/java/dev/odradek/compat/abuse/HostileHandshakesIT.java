@@ -1,0 +1,169 @@
+package dev.odradek.compat.abuse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.clients.programs.Produce;
+import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.SaslLogin;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Clients that never finish their handshake or login are sent away after a while, and those that
+/// speak something else at once. Who is in, and who comes in meanwhile, is served.
+@Tag("alone")
+class HostileHandshakesIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final String ENCRYPTED = "ENCRYPTED";
+    private static final String PLAIN = "PLAIN";
+    private static final SaslLogin ALICE = new SaslLogin("SCRAM-SHA-256", "alice", "alice-secret");
+    private static final int UNFINISHED = 5_000;
+    private static final int WRONG = 200;
+    private static final int RECORDS_PER_SECOND = 200;
+    private static final int WARM_UP = 400;
+    private static final int CALM = 400;
+    // Ours gives a client 30 s, and looks every second. Apache Kafka has no other bound than that
+    // for idle connections.
+    private static final Duration BOUND = Duration.ofSeconds(32);
+    private static final Duration AT_ONCE = Duration.ofSeconds(10);
+
+    private final Certificates certificates =
+            Certificates.make(Home.work().resolve("handshakes-certificates"), "node");
+
+    @Test
+    void whoNeverFinishesIsSentAwayAndDisturbsNobody() {
+        try (Node node = Node.create("handshakes", settings())) {
+            var user = new ArrayList<String>(List.of("--standalone"));
+            user.addAll(ALICE.addScram());
+            node.format(KIND, user).start(KIND);
+            HostileConnections.require(UNFINISHED + 2 * WRONG, node.process().pid());
+            try (var client =
+                    new PacedClient(
+                            node.bootstrap(ENCRYPTED), "paced", RECORDS_PER_SECOND, login())) {
+                client.awaitSent(WARM_UP + CALM);
+                abuse(node, client);
+            }
+        }
+    }
+
+    private Map<String, String> settings() {
+        var settings = new TreeMap<>(certificates.settings("node"));
+        settings.put(
+                "listener.security.protocol.map",
+                "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,ENCRYPTED:SASL_SSL,PLAIN:SASL_PLAINTEXT");
+        settings.put("sasl.enabled.mechanisms", ALICE.mechanism());
+        settings.put(ALICE.setting(ENCRYPTED), ALICE.jaas(Map.of()));
+        settings.put(ALICE.setting(PLAIN), ALICE.jaas(Map.of()));
+        // With the default of 50 the system itself keeps most of them waiting.
+        settings.put("socket.listen.backlog.size", "4096");
+        return settings;
+    }
+
+    private Map<String, String> login() {
+        var login = new TreeMap<>(ALICE.settings());
+        login.putAll(certificates.trust());
+        login.put("security.protocol", "SASL_SSL");
+        return login;
+    }
+
+    private void abuse(Node node, PacedClient client) {
+        int encrypted = node.port(ENCRYPTED);
+        int plain = node.port(PLAIN);
+        byte[] hello = Openings.clientHello();
+        byte[] half = Arrays.copyOf(hello, hello.length / 2);
+        byte[] token = Openings.login(ALICE.mechanism(), "n,,n=alice,r=nonce");
+        byte[] other = Openings.login("CRAM-MD5", "");
+        byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+        int first = client.sent();
+        long beginning = System.nanoTime();
+        try (var silent = HostileConnections.silent(encrypted, UNFINISHED / 5);
+                var halfHello = HostileConnections.saying(encrypted, UNFINISHED / 5, half);
+                var unanswered = HostileConnections.saying(encrypted, UNFINISHED / 5, hello);
+                var unknown = HostileConnections.silent(plain, UNFINISHED / 5);
+                var halfLogin = HostileConnections.saying(plain, UNFINISHED / 5, token);
+                var slow = new SlowSender(plain);
+                var noTls = HostileConnections.saying(encrypted, WRONG, http);
+                var noMechanism = HostileConnections.saying(plain, WRONG, other)) {
+            List<HostileConnections> unfinished =
+                    List.of(silent, halfHello, unanswered, unknown, halfLogin);
+            long connectedMs = since(beginning);
+            await(AT_ONCE, () -> noTls.stillOpen() + noMechanism.stillOpen() == 0);
+            int wrongLeft = noTls.stillOpen() + noMechanism.stillOpen();
+            int open = open(unfinished);
+            long newcomerMs = newcomer(node);
+            if (KIND == Node.Kind.ODRADEK) {
+                await(BOUND, () -> open(unfinished) == 0 && slow.isRefused());
+            }
+            long closedMs = since(beginning);
+            int left = open(unfinished);
+            int end = client.sent();
+            client.stop();
+
+            Latencies before = client.toAcknowledge(WARM_UP, WARM_UP + CALM);
+            Latencies meanwhile = client.toAcknowledge(first, end);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%d unfinished handshakes and logins at %s, connected in %d ms: acknowledged"
+                            + " %s (before: %s); a new client had its first record in %d ms; after"
+                            + " %d ms %d were open%n",
+                    UNFINISHED,
+                    KIND,
+                    connectedMs,
+                    meanwhile,
+                    before,
+                    newcomerMs,
+                    closedMs,
+                    left);
+            assertThat(open).as("unfinished, before their time is over").isEqualTo(UNFINISHED);
+            assertThat(wrongLeft).as("no TLS, or a mechanism that is not offered").isZero();
+            assertThat(meanwhile.quantileMs(1)).as("every record is acknowledged").isFinite();
+            assertThat(client.toConsume(0, end).quantileMs(1)).isFinite();
+            if (KIND == Node.Kind.ODRADEK) {
+                assertThat(left).as("unfinished, when their time is over").isZero();
+                assertThat(slow.isRefused()).as("slow login, when its time is over").isTrue();
+            }
+        }
+    }
+
+    private static int open(List<HostileConnections> all) {
+        return all.stream().mapToInt(HostileConnections::stillOpen).sum();
+    }
+
+    /// @return ms until its first record is acknowledged
+    private long newcomer(Node node) {
+        long beginning = System.nanoTime();
+        var task = new Properties();
+        task.putAll(login());
+        task.put("bootstrap.servers", node.bootstrap(ENCRYPTED));
+        task.put("topic", "newcomer");
+        task.put("from", "0");
+        task.put("count", "1");
+        task.put("partitions", "1");
+        assertThat(new Produce().apply(task)).containsEntry("acknowledged", "1");
+        return since(beginning);
+    }
+
+    private static long since(long nanoTime) {
+        return Duration.ofNanos(System.nanoTime() - nanoTime).toMillis();
+    }
+
+    /// Returns when it is so, or the time is over.
+    private static void await(Duration atMost, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
+            LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+        }
+    }
+}

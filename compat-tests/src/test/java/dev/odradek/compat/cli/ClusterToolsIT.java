@@ -1,0 +1,141 @@
+package dev.odradek.compat.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.ClusterTranscript;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.harness.StockTool;
+import dev.odradek.compat.harness.Transcript;
+import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+
+/// Apache Kafka's tools for clusters, against three nodes: they print what they print against
+/// Apache Kafka, by the transcripts in `cluster-transcripts/`.
+class ClusterToolsIT {
+    private static final int SHELL_STARTS_MAX = 20;
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Path TRANSCRIPTS = Transcript.folder("cluster-transcripts");
+
+    @Test
+    void toolsPrintWhatTheyPrintAgainstThreeKafkaNodes() throws IOException {
+        try (var cluster = Cluster.create("cluster-tools", Shape.combined(3), Map.of()).of(KIND)) {
+            cluster.format().start();
+            var transcript = ClusterTranscript.of(cluster);
+            transcript.replay(TRANSCRIPTS.resolve("1-whole.txt"));
+            everyNodeSaysItsVersions(cluster);
+            replicasAreTheSame(cluster);
+            theShellReadsTheMetadata(cluster.member(1));
+            aVoterLeavesAndReturns(cluster);
+            cluster.member(3).stop();
+            transcript.replay(TRANSCRIPTS.resolve("2-without-node-3.txt"));
+        }
+    }
+
+    /// The active controller at that, which has to hand over first.
+    private static void aVoterLeavesAndReturns(Cluster cluster) throws IOException {
+        Member voter = cluster.member(new Topics(cluster.bootstrap()).activeController());
+        String directory = directoryId(voter);
+        String who = " controller " + voter.id() + " with directory id " + directory;
+        String removed =
+                StockTool.run(
+                                "metadata-quorum",
+                                "--bootstrap-server",
+                                cluster.bootstrap(),
+                                "remove-controller",
+                                "--controller-id",
+                                Integer.toString(voter.id()),
+                                "--controller-directory-id",
+                                directory)
+                        .succeeded();
+        assertThat(removed).contains("Removed  KRaft" + who);
+        awaitSuccessor(cluster, voter);
+        String added =
+                StockTool.run(
+                                "metadata-quorum",
+                                "--bootstrap-controller",
+                                cluster.bootstrapControllers(),
+                                "--command-config",
+                                voter.node().propertiesFile().toString(),
+                                "add-controller")
+                        .succeeded();
+        assertThat(added).contains("Added" + who).contains(voter.controllerAddress());
+    }
+
+    /// Another one leads, and the former voter follows it: only then may it come back.
+    private static void awaitSuccessor(Cluster cluster, Member former) {
+        var topics = new Topics(cluster.bootstrap());
+        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (!topics.isObserver(former.id())) {
+            assertThat(System.nanoTime()).as("it follows nobody").isLessThan(untilNanos);
+        }
+    }
+
+    private static String directoryId(Member member) throws IOException {
+        var properties = new Properties();
+        try (var reader =
+                Files.newBufferedReader(member.node().dataDirectory().resolve("meta.properties"))) {
+            properties.load(reader);
+        }
+        return properties.getProperty("directory.id");
+    }
+
+    private static void everyNodeSaysItsVersions(Cluster cluster) {
+        String printed =
+                StockTool.run("broker-api-versions", "--bootstrap-server", cluster.bootstrap())
+                        .succeeded();
+        assertThat(printed.lines().filter(line -> line.endsWith(" -> (")))
+                .as("nodes")
+                .hasSize(cluster.members().size());
+        assertThat(printed).contains("ApiVersions(18): ").doesNotContain("ERROR");
+    }
+
+    private static void replicasAreTheSame(Cluster cluster) {
+        List<String> arguments =
+                List.of(
+                        "--broker-list",
+                        cluster.bootstrap(),
+                        "--topics-include",
+                        "placed",
+                        "--report-interval-ms",
+                        "200");
+        try (Child tool =
+                StockTool.start(cluster.member(1).node(), "replica-verification", arguments)) {
+            tool.awaitOutput("no lag", out -> out.contains("max lag is 0 for"), PATIENCE);
+        }
+    }
+
+    /// The shell wants a directory that no node uses, so it gets a copy. It answers as soon as it
+    /// has read anything, which may be less than all; so it is asked until it was slow enough.
+    private static void theShellReadsTheMetadata(Member member) throws IOException {
+        String segment = "00000000000000000000.log";
+        Path copy = member.node().directory().resolve(segment);
+        Path log = member.node().dataDirectory().resolve("__cluster_metadata-0");
+        Files.copy(log.resolve(segment), copy);
+        String printed = "";
+        for (int i = 0; i < SHELL_STARTS_MAX && !printed.contains("placed"); i++) {
+            printed =
+                    StockTool.runProcess(
+                                    member.node(),
+                                    "metadata-shell",
+                                    List.of(
+                                            "--snapshot",
+                                            copy.toString(),
+                                            "ls",
+                                            "/image/topics/byName"))
+                            .succeeded();
+        }
+        assertThat(printed).contains("placed");
+    }
+}

@@ -1,0 +1,330 @@
+package dev.odradek.compat.cli;
+
+import static org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation.LEAVE_GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Transcript;
+import dev.odradek.compat.hostile.ProduceFrames;
+import dev.odradek.compat.hostile.Wire;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Writers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Materialized;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/// Apache Kafka's own tools print against us what they print against Apache Kafka: each
+/// [Transcript] in `transcripts/` on a node of its own.
+class StockToolsIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final long AN_HOUR_AGO_MS =
+            System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+
+    @TestFactory
+    Stream<DynamicTest> toolsPrintWhatTheyPrintAgainstKafka() throws IOException {
+        List<Path> files;
+        try (var listed = Files.list(Transcript.folder("transcripts"))) {
+            files = listed.sorted().toList();
+        }
+        return files.stream()
+                .map(file ->
+                        DynamicTest.dynamicTest(
+                                file.getFileName().toString(), () -> onNewNode(file)));
+    }
+
+    private static void onNewNode(Path file) throws IOException {
+        String name = "stock-tools-" + file.getFileName().toString().replace(".txt", "");
+        try (Node node = Node.create(name, Map.of("num.partitions", "2"))) {
+            node.format(KIND).start(KIND);
+            replay(node, file);
+        }
+    }
+
+    private static void replay(Node node, Path file) throws IOException {
+        new Transcript(node, node.bootstrap(), "", (tool, line) -> normalised(node, tool, line))
+                .replay(file);
+    }
+
+    /// One transaction has ended, one is open, and one was written without a coordinator, as Apache
+    /// Kafka let old clients do by mistake.
+    @Test
+    void theToolForTransactionsFindsAndEndsThem()
+            throws IOException, ExecutionException, InterruptedException {
+        Map<String, String> unverified =
+                Map.of("transaction.partition.verification.enable", "false");
+        try (Node node = Node.create("stock-tools-transactions", unverified)) {
+            node.format(KIND).start(KIND);
+            var topics = new Topics(node.bootstrap());
+            topics.create("orders", 1, Map.of());
+            topics.create("lost", 1, Map.of());
+            try (var ended = begun(node, "ended");
+                    var open = begun(node, "open")) {
+                ended.commitTransaction();
+                try (var wire = new Wire(node.port())) {
+                    wire.send(ProduceFrames.hanging("lost", AN_HOUR_AGO_MS));
+                    assertThat(wire.receive(PATIENCE)).isInstanceOf(Wire.Reply.Answer.class);
+                }
+                replay(node, Transcript.folder("transaction-transcripts").resolve("three.txt"));
+                assertThatThrownBy(open::commitTransaction).isInstanceOf(KafkaException.class);
+            }
+        }
+    }
+
+    private static KafkaProducer<String, String> begun(Node node, String id)
+            throws ExecutionException, InterruptedException {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", id);
+        var text = new StringSerializer();
+        var producer = new KafkaProducer<>(settings, text, text);
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("orders", id)).get();
+        return producer;
+    }
+
+    /// Static members and ranges make the same assignment each time.
+    @Test
+    void theToolsForGroupsShowMembersOfTheNewProtocol() throws IOException {
+        try (Node node = Node.create("stock-tools-groups", Map.of())) {
+            node.format(KIND).start(KIND);
+            new Topics(node.bootstrap()).create("lines", 4, Map.of());
+            Path transcripts = Transcript.folder("group-transcripts");
+            try (var first = reader(node, "first")) {
+                awaitPartitions(first, 4, first);
+                try (var second = reader(node, "second")) {
+                    awaitPartitions(second, 2, first, second);
+                    first.commitSync(offsets(first));
+                    second.commitSync(offsets(second));
+                    replay(node, transcripts.resolve("members.txt"));
+                    second.close(CloseOptions.groupMembershipOperation(LEAVE_GROUP));
+                }
+                first.close(CloseOptions.groupMembershipOperation(LEAVE_GROUP));
+            }
+            replay(node, transcripts.resolve("gone.txt"));
+        }
+    }
+
+    private static KafkaConsumer<String, String> reader(Node node, String name) {
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "group.id",
+                        "readers",
+                        "group.protocol",
+                        "consumer",
+                        "group.remote.assignor",
+                        "range",
+                        "group.instance.id",
+                        name,
+                        "client.id",
+                        name,
+                        "enable.auto.commit",
+                        "false");
+        var text = new StringDeserializer();
+        var consumer = new KafkaConsumer<>(settings, text, text);
+        consumer.subscribe(List.of("lines"));
+        return consumer;
+    }
+
+    @SafeVarargs
+    private static void awaitPartitions(
+            KafkaConsumer<String, String> waiting,
+            int count,
+            KafkaConsumer<String, String>... all) {
+        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (waiting.assignment().size() != count) {
+            assertThat(System.nanoTime()).as("assigned in time").isLessThan(untilNanos);
+            for (var consumer : all) {
+                consumer.poll(Duration.ofMillis(50));
+            }
+        }
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(KafkaConsumer<?, ?> consumer) {
+        return consumer.assignment().stream()
+                .collect(Collectors.toMap(p -> p, _ -> new OffsetAndMetadata(0)));
+    }
+
+    @Test
+    void theToolForShareGroupsShowsAMemberAtWork()
+            throws IOException, ExecutionException, InterruptedException {
+        try (Node node = Node.create("stock-tools-shares", Map.of())) {
+            node.format(KIND).start(KIND);
+            var topics = new Topics(node.bootstrap());
+            topics.create("jobs", 2, Map.of());
+            topics.readFromStart("workers");
+            try (var writer = writer(node)) {
+                for (int partition : List.of(0, 1)) {
+                    writer.send(new ProducerRecord<>("jobs", partition, "", "job")).get();
+                }
+            }
+            var text = new StringDeserializer();
+            Map<String, Object> settings =
+                    Map.of(
+                            "bootstrap.servers", node.bootstrap(),
+                            "group.id", "workers",
+                            "client.id", "worker");
+            try (var worker = new KafkaShareConsumer<>(settings, text, text)) {
+                worker.subscribe(List.of("jobs"));
+                int worked = 0;
+                long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+                while (worked < 2) {
+                    assertThat(System.nanoTime()).as("works in time").isLessThan(untilNanos);
+                    worked += worker.poll(Duration.ofMillis(200)).count();
+                    worker.commitSync();
+                }
+                replay(node, Transcript.folder("share-transcripts").resolve("members.txt"));
+            }
+        }
+    }
+
+    /// One thread has all tasks of an application that counts words.
+    @Test
+    void theToolForStreamsGroupsShowsAnApplicationAndResetsIt()
+            throws IOException, ExecutionException, InterruptedException {
+        Map<String, String> quick =
+                Map.of(
+                        "group.streams.initial.rebalance.delay.ms", "0",
+                        "group.streams.min.heartbeat.interval.ms", "100",
+                        "group.streams.heartbeat.interval.ms", "100");
+        try (Node node = Node.create("stock-tools-streams", quick)) {
+            node.format(KIND).start(KIND);
+            new Topics(node.bootstrap()).create("words", 2, Map.of());
+            try (var producer = writer(node)) {
+                for (int partition : List.of(0, 0, 1)) {
+                    producer.send(new ProducerRecord<>("words", partition, "a", "word")).get();
+                }
+            }
+            Path transcripts = Transcript.folder("streams-transcripts");
+            try (var application = counter(node)) {
+                application.start();
+                long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+                while (application.state() != KafkaStreams.State.RUNNING) {
+                    assertThat(System.nanoTime()).as("runs in time").isLessThan(untilNanos);
+                    Writers.pauseMs(50);
+                }
+                replay(node, transcripts.resolve("running.txt"));
+                replay(node, transcripts.resolve("all-kinds.txt"));
+                application.close(PATIENCE);
+            }
+            replay(node, transcripts.resolve("stopped.txt"));
+        }
+    }
+
+    private static KafkaProducer<String, String> writer(Node node) {
+        var text = new StringSerializer();
+        return new KafkaProducer<>(Map.of("bootstrap.servers", node.bootstrap()), text, text);
+    }
+
+    private static KafkaStreams counter(Node node) {
+        var builder = new StreamsBuilder();
+        builder.<String, String>stream("words").groupByKey().count(Materialized.as("counts"));
+        var settings = new Properties();
+        settings.putAll(
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "application.id",
+                        "counter",
+                        "client.id",
+                        "client",
+                        "group.protocol",
+                        "streams",
+                        "state.dir",
+                        node.directory().resolve("state").toString(),
+                        "default.key.serde",
+                        Serdes.String().getClass(),
+                        "default.value.serde",
+                        Serdes.String().getClass(),
+                        "commit.interval.ms",
+                        "100"));
+        return new KafkaStreams(builder.build(), settings);
+    }
+
+    private static String normalised(Node node, String tool, String line) {
+        String same =
+                line.replace(node.bootstrap(), "<address>")
+                        .replace(node.dataDirectory().toString(), "<data>")
+                        .replaceAll("127\\.0\\.0\\.1:\\d+", "<controller>")
+                        .replaceAll("(TopicId: )[A-Za-z0-9_-]{22}", "$1<id>")
+                        .replaceAll("(?i)(\"?directoryId\"?: ?\"?)[A-Za-z0-9_-]{22}", "$1<id>")
+                        .replaceAll("\"timestamp\":\\d+", "\"timestamp\":<ms>")
+                        .replaceAll("\"size\":\\d+", "\"size\":<bytes>")
+                        .replaceAll(
+                                "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}",
+                                "<uuid>")
+                        .replaceAll("(HighWatermark: +|MaxFollowerLagTimeMs: +)\\d+", "$1<n>");
+        // Ours says what is allowed.
+        same = same.replaceAll("(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
+        // Ours has its own words for these errors.
+        same =
+                same.replace("The group still has members.", "The group is not empty.")
+                        .replace(
+                                "No such topic or partition on this server.",
+                                "This server does not host this topic-partition.");
+        // Kafka has these in any order.
+        same =
+                same.replaceAll(
+                        "(SCRAM-SHA-512=iterations=\\d+), (SCRAM-SHA-256=iterations=\\d+)",
+                        "$2, $1");
+        if ((tool.equals("consumer-groups") && line.startsWith("readers "))
+                || (tool.equals("streams-groups") && line.startsWith("counter "))
+                || (tool.equals("share-groups") && line.startsWith("workers "))) {
+            same = same.replaceAll("(?<![\\w-])[A-Za-z0-9_-]{22}(?![\\w-])", "<member>");
+        }
+        if (tool.equals("features")) {
+            same = same.replaceAll("(Epoch: )\\d+", "$1<n>");
+        }
+        if (tool.equals("cluster")) {
+            same = same.replaceAll("(127\\.0\\.0\\.1 )\\d+ +", "$1<port> ");
+        }
+        if (tool.endsWith("perf-test")) {
+            same = same.replaceAll("\\d{4}-\\d{2}-\\d{2} [0-9:]+", "<time>");
+            same = same.replaceAll("(?<![A-Za-z-])[0-9]+(\\.[0-9]+)?", "<n>");
+        }
+        if (tool.equals("verifiable-producer")) {
+            same = same.replaceAll("(_throughput\":)-?[0-9.]+", "$1<n>");
+        }
+        if (tool.equals("transactions")) {
+            same = same.replaceAll("\\b\\d{13}\\b", "<ms>").replaceAll("\\s+", " ");
+            // How long one lasts, in ms or in minutes.
+            same = same.replaceAll("([A-Za-z]+ \\d+ <ms>) \\d+", "$1 <ms>");
+            same = same.replaceAll("^([a-z]+ .+ <ms>) \\d+$", "$1 <minutes>");
+        }
+        if (tool.equals("metadata-quorum")) {
+            same =
+                    same.replaceAll("\\s+", " ")
+                            .replaceAll(
+                                    "^1 [A-Za-z0-9_-]{22} \\d+ (\\d+) \\d+ \\d+",
+                                    "1 <id> <n> $1 <ms> <ms>");
+        }
+        return same;
+    }
+}

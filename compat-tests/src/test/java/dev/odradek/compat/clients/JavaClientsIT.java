@@ -1,0 +1,131 @@
+package dev.odradek.compat.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.ClientRelease;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.NumberedTopic;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Four releases of the Java client, each with every codec it has: records written with acks=all
+/// and read back by a group that goes on after a restart and after `kill -9`.
+///
+/// `-Dodradek.compat.records=1000000` for more of them.
+class JavaClientsIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final int PARTITIONS = 4;
+    private static final long RECORDS = Long.getLong("odradek.compat.records", 50_000L);
+    private static final int COPIED = 10_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+
+    @ParameterizedTest
+    @EnumSource(ClientRelease.class)
+    void everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills(ClientRelease release) {
+        try (Node node =
+                Node.create("java-clients-" + release.version(), Map.of("num.partitions", "4"))) {
+            node.format(KIND).start(KIND);
+            Map<String, Map<String, String>> next = new HashMap<>();
+
+            CODECS.forEach(codec -> produce(release, node, codec));
+            CODECS.forEach(
+                    codec -> next.put(codec, consume(release, node, codec, Map.of(), RECORDS / 3)));
+            node.stop().start(KIND);
+            CODECS.forEach(codec ->
+                    next.compute(codec, (_, at) -> consume(release, node, codec, at, RECORDS / 3)));
+            node.kill().start(KIND);
+            CODECS.forEach(codec ->
+                    next.compute(
+                            codec,
+                            (_, at) -> consume(release, node, codec, at, RECORDS - read(at))));
+
+            CODECS.forEach(codec -> assertThat(read(next.get(codec))).as(codec).isEqualTo(RECORDS));
+        }
+    }
+
+    /// With both protocols of transactions: releases before 4.0 have the older one.
+    @Test
+    void recordsAreCopiedInTransactionsAcrossKills() {
+        try (Node node = Node.create("java-copies", Map.of("num.partitions", "4"))) {
+            node.format(KIND).start(KIND);
+            var original = new NumberedTopic(node.bootstrap(), "original", PARTITIONS, COPIED);
+            original.write();
+
+            Map<ClientRelease, Child> killed = new EnumMap<>(ClientRelease.class);
+            for (ClientRelease release : ClientRelease.values()) {
+                killed.put(
+                        release, release.start(node, "Copy", copy(release, original, COPIED / 2)));
+            }
+            killed.values()
+                    .forEach(copier ->
+                            assertThat(copier.awaitExit(PATIENCE)).as(copier::printed).isZero());
+            node.kill().start(KIND);
+            killed.forEach((release, copier) -> {
+                long copied = Long.parseLong(copier.out().strip());
+                release.run("Copy", copy(release, original, COPIED - copied));
+                original.copiedTo(release.version()).checkCommitted();
+            });
+        }
+    }
+
+    private static Properties copy(ClientRelease release, NumberedTopic original, long count) {
+        var task = new Properties();
+        task.setProperty("bootstrap.servers", original.bootstrap());
+        task.setProperty("from", original.name());
+        task.setProperty("to", release.version());
+        task.setProperty("partitions", Integer.toString(PARTITIONS));
+        task.setProperty("count", Long.toString(count));
+        task.setProperty("timeout.ms", Long.toString(PATIENCE.toMillis()));
+        return task;
+    }
+
+    private static void produce(ClientRelease release, Node node, String codec) {
+        var task = new Properties();
+        task.setProperty("bootstrap.servers", node.bootstrap());
+        task.setProperty("topic", "codec-" + codec);
+        task.setProperty("from", "0");
+        task.setProperty("count", Long.toString(RECORDS));
+        task.setProperty("partitions", Integer.toString(PARTITIONS));
+        task.setProperty("acks", "all");
+        task.setProperty("compression.type", codec);
+        task.setProperty("linger.ms", "5");
+        assertThat(release.run("Produce", task))
+                .containsEntry("acknowledged", Long.toString(RECORDS));
+    }
+
+    private static Map<String, String> consume(
+            ClientRelease release, Node node, String codec, Map<String, String> at, long count) {
+        var task = new Properties();
+        task.setProperty("bootstrap.servers", node.bootstrap());
+        task.setProperty("group.id", "group-" + codec);
+        task.setProperty("topic", "codec-" + codec);
+        task.setProperty("count", Long.toString(count));
+        task.setProperty("partitions", Integer.toString(PARTITIONS));
+        task.setProperty("timeout.ms", Long.toString(PATIENCE.toMillis()));
+        task.setProperty("max.poll.records", "5000");
+        at.forEach((name, value) -> {
+            if (name.startsWith("next.")) {
+                task.setProperty(name, value);
+            }
+        });
+        return release.run("Consume", task);
+    }
+
+    /// Records read so far: what comes next in each partition says it.
+    private static long read(Map<String, String> at) {
+        long read = 0;
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            read += (Long.parseLong(at.get("next." + partition)) - partition) / PARTITIONS;
+        }
+        return read;
+    }
+}

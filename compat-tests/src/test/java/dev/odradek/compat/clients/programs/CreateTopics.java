@@ -1,0 +1,41 @@
+package dev.odradek.compat.clients.programs;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/// Creates topics one after another over one connection, and tells how many milliseconds each took.
+///
+/// Takes `topics` (names with commas between them) and `partitions` besides the client's own
+/// properties.
+public final class CreateTopics implements Function<Properties, Map<String, String>> {
+    @Override
+    public Map<String, String> apply(Properties task) {
+        String topics = task.getProperty("topics");
+        int partitions = Integer.parseInt(task.getProperty("partitions"));
+        Properties own = new Properties();
+        own.putAll(task);
+        own.remove("topics");
+        own.remove("partitions");
+        Map<String, String> tookMs = new HashMap<>();
+        try (AdminClient admin = AdminClient.create(own)) {
+            for (String topic : topics.split(",", -1)) {
+                long start = System.nanoTime();
+                admin.createTopics(
+                                Collections.singletonList(
+                                        new NewTopic(topic, partitions, (short) 1)))
+                        .all()
+                        .get();
+                tookMs.put(topic, Long.toString((System.nanoTime() - start) / 1_000_000));
+            }
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException("topics were not created: " + e, e);
+        }
+        return tookMs;
+    }
+}

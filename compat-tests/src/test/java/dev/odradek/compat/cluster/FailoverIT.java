@@ -1,0 +1,115 @@
+package dev.odradek.compat.cluster;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Figures;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Harm;
+import dev.odradek.compat.traffic.Silences;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Traffic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Test;
+
+/// Three nodes, three replicas, two of them in sync at least: a random one is killed, stopped or
+/// shut down, round after round, under stock producers and consumers that live through it all.
+/// Nothing acknowledged is lost, twice or out of order; how long nothing was acknowledged is told
+/// by what was done to whom.
+///
+/// `-Dodradek.crash.rounds=100` for more rounds than a few, `-Dseed=` for the same ones again,
+/// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+class FailoverIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int MORE_MS_MAX = 1_000;
+
+    private final Random random = new Random(SEED);
+
+    /// One node hurt once; from that moment until all were in sync again, nano time.
+    private record Round(Harm harm, boolean activeController, long from, long until) {}
+
+    @Test
+    void whatWasAcknowledgedOutlivesAnyNode() {
+        System.out.println("failover of " + KIND + " with -Dseed=" + SEED);
+        List<Round> rounds = new ArrayList<>();
+        try (var cluster = Cluster.create("failover", Shape.combined(3), Map.of()).of(KIND)) {
+            cluster.format().start();
+            try (var traffic = Traffic.start(cluster, Traffic.Plan.usual("failover"), SEED)) {
+                for (int number = 0; number < ROUNDS; number++) {
+                    Harm harm = Harm.values()[number % Harm.values().length];
+                    rounds.add(round(harm, cluster, traffic));
+                    traffic.check("after round " + (number + 1) + ", " + rounds.getLast());
+                }
+                report(rounds, traffic.finish());
+            }
+        }
+    }
+
+    private Round round(Harm harm, Cluster cluster, Traffic traffic) {
+        Member hurt = cluster.member(1 + random.nextInt(cluster.members().size()));
+        traffic.pause(random.nextInt(MORE_MS_MAX));
+        boolean active = new Topics(cluster.bootstrap()).activeController() == hurt.id();
+        long from = System.nanoTime();
+        harm.inflict(hurt, traffic);
+        traffic.awaitInSync();
+        long until = System.nanoTime();
+        traffic.leadByPreference();
+        return new Round(harm, active, from, until);
+    }
+
+    private static void report(List<Round> rounds, Traffic.Outcome outcome) {
+        var figures =
+                new Figures(
+                        "time without acknowledgements, ms; seed " + SEED,
+                        "rounds",
+                        "median",
+                        "worst",
+                        "median, all partitions",
+                        "worst, all partitions");
+        for (Harm harm : Harm.values()) {
+            for (boolean active : new boolean[] {false, true}) {
+                List<Round> those =
+                        rounds.stream()
+                                .filter(round ->
+                                        round.harm() == harm && round.activeController() == active)
+                                .toList();
+                if (!those.isEmpty()) {
+                    row(figures, harm, active, those, outcome.silences());
+                }
+            }
+        }
+        figures.print();
+        outcome.addTo(new Figures("failover, " + ROUNDS + " rounds", KIND.toString())).print();
+    }
+
+    private static void row(
+            Figures figures, Harm harm, boolean active, List<Round> rounds, Silences silences) {
+        double[] one =
+                sorted(
+                        rounds.stream()
+                                .mapToDouble(round ->
+                                        silences.longestOfOneMs(round.from(), round.until())));
+        double[] all =
+                sorted(
+                        rounds.stream()
+                                .mapToDouble(round ->
+                                        silences.longestOfAllMs(round.from(), round.until())));
+        figures.row(
+                KIND + " " + harm + (active ? ", the active controller" : ", another"),
+                rounds.size(),
+                one[one.length / 2],
+                one[one.length - 1],
+                all[all.length / 2],
+                all[all.length - 1]);
+    }
+
+    private static double[] sorted(DoubleStream values) {
+        return values.sorted().toArray();
+    }
+}

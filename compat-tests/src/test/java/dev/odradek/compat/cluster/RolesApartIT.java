@@ -1,0 +1,63 @@
+package dev.odradek.compat.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.ClusterTranscript;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.RoundTrip;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.harness.Transcript;
+import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Controllers and a broker in processes of their own, with each way in which controllers know each
+/// other: the quorum describes itself as Apache Kafka's does, by the transcripts in
+/// `quorum-transcripts/`, and outlives the loss of its leader.
+class RolesApartIT {
+    private static final int CONTROLLERS = 3;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @EnumSource(Shape.Voters.class)
+    @Timeout(300)
+    void threeControllersServeABroker(Shape.Voters voters) throws IOException {
+        String name = voters.name().toLowerCase(Locale.ROOT);
+        Shape shape = Shape.apart(CONTROLLERS, 1).with(voters);
+        try (var cluster = Cluster.create("roles-apart-" + name, shape, Map.of())) {
+            cluster.of(Node.Kind.underTest()).format().start();
+            var topics = new Topics(cluster.bootstrap());
+            awaitVoters(cluster, topics);
+            topics.create("before", 1, Map.of());
+            RoundTrip.check(cluster.bootstrap(), "before", List.of("one"));
+            ClusterTranscript.of(cluster).replay(transcript(voters));
+
+            cluster.member(topics.activeController()).kill();
+            topics.create("after", 1, Map.of());
+            RoundTrip.check(cluster.bootstrap(), "after", List.of("one"));
+        }
+    }
+
+    /// Voters that joined look like those that were there at first.
+    private static Path transcript(Shape.Voters voters) {
+        String file = voters == Shape.Voters.STATIC ? "static.txt" : "dynamic.txt";
+        return Transcript.folder("quorum-transcripts").resolve(file);
+    }
+
+    private static void awaitVoters(Cluster cluster, Topics topics) {
+        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (topics.voters().size() < CONTROLLERS) {
+            assertThat(System.nanoTime())
+                    .as("not all are voters%n%s", cluster.printed())
+                    .isLessThan(untilNanos);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.odradek.compat.console;
+
+import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.ConsoleStub;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.SaslLogin;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// The console in a browser. `console/pages.mjs` says what each test does there.
+class ConsoleIT {
+    private static final String MARKUP = "<img src=x onerror=\"document.title=`owned`\">";
+    private static final int RECORDS = 60;
+
+    private final int port = Ports.free();
+    private final String address = "http://127.0.0.1:" + port;
+
+    @BeforeAll
+    static void findBrowser() {
+        Browser.require();
+    }
+
+    /// With more wrong in the cluster than a few nodes could show.
+    @Test
+    void everyPageIsForEverybody() {
+        try (ConsoleStub stub = ConsoleStub.start()) {
+            Browser.run("pages", stub.address());
+            Browser.run("hidden", stub.address());
+            Browser.run("resting", stub.address());
+            Browser.run("keyboard", stub.address());
+        }
+    }
+
+    @Test
+    void everyActionWorks() throws Exception {
+        var settings = Map.of("odradek.http.port", Integer.toString(port));
+        try (Node node = Node.create("console", settings)) {
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+            fill(Map.of("bootstrap.servers", node.bootstrap()));
+
+            Map<String, Object> pusher =
+                    Map.of("bootstrap.servers", node.bootstrap(), "client.id", "pusher");
+            var bytes = new ByteArraySerializer();
+            try (var _ = new KafkaProducer<>(pusher, bytes, bytes)) {
+                Browser.run("actions", address);
+            }
+            Browser.run("text", address);
+        }
+    }
+
+    @Test
+    void visitorsDoWhatTheyMay() {
+        var alice = new SaslLogin("PLAIN", "alice", "alice-secret");
+        var settings = new HashMap<String, String>();
+        settings.put("odradek.http.port", Integer.toString(port));
+        settings.put(
+                "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
+        settings.put("sasl.enabled.mechanisms", "PLAIN");
+        settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
+        settings.put(
+                alice.setting("PLAINTEXT"),
+                alice.jaas(
+                        Map.of(
+                                "username", "alice",
+                                "password", "alice-secret",
+                                "user_alice", "alice-secret",
+                                "user_eve", "eve-secret")));
+        settings.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.put("super.users", "User:alice;User:ANONYMOUS");
+        try (Node node = Node.create("console-login", settings)) {
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+
+            Browser.run("login", address);
+        }
+    }
+
+    /// What `console/pages.mjs` expects.
+    private static void fill(Map<String, Object> access) throws Exception {
+        byte[] markup = MARKUP.getBytes(StandardCharsets.UTF_8);
+        try (Admin admin = Admin.create(access);
+                var producer =
+                        new KafkaProducer<>(
+                                access, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var topics =
+                    List.of(
+                            new NewTopic("orders", 3, (short) 1),
+                            new NewTopic("odd", 1, (short) 1));
+            admin.createTopics(topics).all().get();
+            for (int i = 0; i < RECORDS; i++) {
+                byte[] key = ("order-" + i).getBytes(StandardCharsets.UTF_8);
+                for (int partition = 0; partition < 3; partition++) {
+                    producer.send(new ProducerRecord<>("orders", partition, key, key)).get();
+                }
+            }
+            byte[] unseen = "ע\u202Egnp.exe\u0000\n".getBytes(StandardCharsets.UTF_8);
+            var odd = new ProducerRecord<>("odd", markup, unseen);
+            odd.headers().add(MARKUP, markup);
+            producer.send(odd).get();
+            producer.send(new ProducerRecord<>("odd", new byte[] {0, -1}, null)).get();
+            var offsets =
+                    Map.of(
+                            new TopicPartition("orders", 0), new OffsetAndMetadata(10),
+                            new TopicPartition("orders", 1), new OffsetAndMetadata(RECORDS));
+            admin.alterConsumerGroupOffsets("billing", offsets).all().get();
+            admin.alterConsumerGroupOffsets(MARKUP, offsets).all().get();
+            var subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all");
+            var often =
+                    Stream.of(
+                                    new ConfigEntry("metrics", "*"),
+                                    new ConfigEntry("interval.ms", "1000"))
+                            .map(each -> new AlterConfigOp(each, AlterConfigOp.OpType.SET))
+                            .toList();
+            admin.incrementalAlterConfigs(Map.of(subscription, often)).all().get();
+        }
+    }
+}

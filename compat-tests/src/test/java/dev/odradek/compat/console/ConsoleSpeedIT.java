@@ -1,0 +1,338 @@
+package dev.odradek.compat.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Browser;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.SaslLogin;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// Prints how long the console takes for each answer and page, from the first request after a start
+/// on. Runs only with `-Dodradek.console.topics=10000`: so many topics, with ten partitions each
+/// and a group to every second one. Fails where a page takes more than 100 ms in the median.
+@Tag("alone")
+@EnabledIfSystemProperty(named = "odradek.console.topics", matches = ".+")
+class ConsoleSpeedIT {
+    private static final int TOPICS = Integer.getInteger("odradek.console.topics", 0);
+    private static final int PARTITIONS = 10;
+    private static final int BATCH = 500;
+    private static final int ROUNDS = 20;
+    private static final int RECORDS = 100;
+    private static final int VALUE_BYTES = 100;
+
+    /// What the node lists at a time, unless it is asked for fewer.
+    private static final int ROWS = 100;
+
+    /// In the order in which the first page asks.
+    private static final List<String> PATHS =
+            List.of(
+                    "me",
+                    "overview",
+                    "topics",
+                    "topics?search=99",
+                    "topics?troubled=true",
+                    "topic?name=topic-00006",
+                    "records?topic=topic-00006&last=50",
+                    "groups",
+                    "group?id=group-00006",
+                    "group?id=wide",
+                    "configs?type=broker&name=1",
+                    "users",
+                    "acls",
+                    "quotas",
+                    "moves",
+                    "quorum",
+                    "client-metrics");
+
+    private final int port = Ports.free();
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @Test
+    void answersAndPagesOfALargeCluster() throws Exception {
+        Browser.require();
+        try (Node node = Node.create("console-speed", settings())) {
+            node.environment("KAFKA_HEAP_OPTS", "-Xmx1g");
+            node.format(Kind.ODRADEK).start(Kind.ODRADEK);
+            fill(node.bootstrap());
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                fillLists(admin);
+                joinWideGroup(admin, node.bootstrap());
+                beginMoves(admin, node);
+            }
+
+            node.stop().start(Kind.ODRADEK);
+            measure("alice, who may do everything", "alice");
+            node.stop().start(Kind.ODRADEK);
+            measure("eve, who may describe half of the topics", "eve");
+            // It pushes its metrics.
+            try (var _ = producer(node.bootstrap())) {
+                System.out.println(Browser.run("speed", address("")));
+            }
+        }
+    }
+
+    private Map<String, String> settings() {
+        var alice = new SaslLogin("PLAIN", "alice", "alice-secret");
+        var settings = new HashMap<String, String>();
+        settings.put("odradek.http.port", Integer.toString(port));
+        settings.put(
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
+        settings.put("sasl.enabled.mechanisms", "PLAIN");
+        settings.put(
+                alice.setting("LOGIN"),
+                alice.jaas(Map.of("user_alice", "alice-secret", "user_eve", "eve-secret")));
+        settings.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.put("super.users", "User:alice;User:ANONYMOUS");
+        return settings;
+    }
+
+    private static void fill(String bootstrap) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+            for (int from = 0; from < TOPICS; from += BATCH) {
+                var topics = new ArrayList<NewTopic>();
+                for (int i = from; i < Math.min(TOPICS, from + BATCH); i++) {
+                    topics.add(new NewTopic(topic(i), PARTITIONS, (short) 1));
+                }
+                admin.createTopics(topics).all().get();
+            }
+            var commits = new ArrayList<KafkaFuture<Void>>();
+            var acls = new ArrayList<AclBinding>();
+            for (int i = 0; i < TOPICS; i += 2) {
+                var offsets = beginnings(List.of(topic(i)));
+                commits.add(
+                        admin.alterConsumerGroupOffsets("group-%05d".formatted(i), offsets).all());
+                if (commits.size() % BATCH == 0) {
+                    KafkaFuture.allOf(commits.toArray(KafkaFuture[]::new)).get();
+                }
+                acls.add(
+                        new AclBinding(
+                                new ResourcePattern(
+                                        ResourceType.TOPIC, topic(i), PatternType.LITERAL),
+                                new AccessControlEntry(
+                                        "User:eve",
+                                        "*",
+                                        AclOperation.DESCRIBE,
+                                        AclPermissionType.ALLOW)));
+            }
+            KafkaFuture.allOf(commits.toArray(KafkaFuture[]::new)).get();
+            produce(bootstrap);
+            for (int from = 0; from < acls.size(); from += BATCH) {
+                admin.createAcls(acls.subList(from, Math.min(acls.size(), from + BATCH)))
+                        .all()
+                        .get();
+            }
+        }
+    }
+
+    /// Leaves the groups on the first page behind. Topic 6 gets control characters, topic 7 JSON.
+    private static void produce(String bootstrap) throws Exception {
+        try (var producer = producer(bootstrap)) {
+            String items = "{\"article\":4711,\"count\":2},".repeat(36);
+            for (int i = 0; i < PARTITIONS * RECORDS; i++) {
+                byte[] key = ("order-" + i).getBytes(StandardCharsets.UTF_8);
+                byte[] json = ("[" + i + "," + items + "null]").getBytes(StandardCharsets.UTF_8);
+                var _ = producer.send(new ProducerRecord<>(topic(7), key, json));
+            }
+            for (int i = 0; i < Math.min(TOPICS, 200); i += 2) {
+                for (int record = 0; record < (i == 6 ? RECORDS : 1); record++) {
+                    producer.send(new ProducerRecord<>(topic(i), 0, null, new byte[VALUE_BYTES]))
+                            .get();
+                }
+            }
+        }
+    }
+
+    private static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
+        var bytes = new ByteArraySerializer();
+        return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes);
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> beginnings(List<String> topics) {
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (String topic : topics) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(0));
+            }
+        }
+        return offsets;
+    }
+
+    /// A full page of users, of quotas, and of subscriptions to the metrics of clients.
+    private static void fillLists(Admin admin) throws Exception {
+        var users = new ArrayList<UserScramCredentialAlteration>();
+        var quotas = new ArrayList<ClientQuotaAlteration>();
+        var subscriptions = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
+        var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+        var rate = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6));
+        for (int i = 0; i < ROWS; i++) {
+            String name = "team-" + i;
+            users.add(new UserScramCredentialUpsertion(name, scram, "secret"));
+            quotas.add(
+                    new ClientQuotaAlteration(new ClientQuotaEntity(Map.of("user", name)), rate));
+            subscriptions.put(
+                    new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name),
+                    List.of(
+                            set("metrics", "org.apache.kafka.producer."),
+                            set("interval.ms", "1000")));
+        }
+        admin.alterUserScramCredentials(users).all().get();
+        admin.alterClientQuotas(quotas).all().get();
+        admin.incrementalAlterConfigs(subscriptions).all().get();
+    }
+
+    private static AlterConfigOp set(String name, String value) {
+        return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+    }
+
+    /// A group that reads 1,000 partitions. Its member is static, and so stays after its end.
+    private static void joinWideGroup(Admin admin, String bootstrap) throws Exception {
+        List<String> topics = IntStream.range(0, ROWS).mapToObj(ConsoleSpeedIT::topic).toList();
+        admin.alterConsumerGroupOffsets("wide", beginnings(topics)).all().get();
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers", bootstrap,
+                        "group.id", "wide",
+                        "group.instance.id", "only",
+                        "session.timeout.ms", "1800000",
+                        "enable.auto.commit", "false");
+        var bytes = new ByteArrayDeserializer();
+        try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+            consumer.subscribe(topics);
+            assertThat(consumer.poll(Duration.ofMinutes(1)).count()).isPositive();
+        }
+    }
+
+    /// A full page of moves that do not end: they lead to a broker that has stopped.
+    private static void beginMoves(Admin admin, Node first) throws Exception {
+        String listener = "PLAINTEXT://127.0.0.1:" + Ports.free();
+        var settings =
+                Map.of(
+                        "node.id",
+                        "2",
+                        "process.roles",
+                        "broker",
+                        "listeners",
+                        listener,
+                        "advertised.listeners",
+                        listener,
+                        "controller.quorum.bootstrap.servers",
+                        first.bootstrap("CONTROLLER"));
+        try (Node second = Node.create("console-speed-2", settings)) {
+            second.format(Kind.ODRADEK, List.of()).start(Kind.ODRADEK).stop();
+        }
+        var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        for (int i = 0; i < ROWS; i++) {
+            moves.put(
+                    new TopicPartition(topic(ROWS + i), 0),
+                    Optional.of(new NewPartitionReassignment(List.of(2))));
+        }
+        admin.alterPartitionReassignments(moves).all().get();
+    }
+
+    private static String topic(int number) {
+        return "topic-%05d".formatted(number);
+    }
+
+    private String address(String path) {
+        return "http://127.0.0.1:" + port + path;
+    }
+
+    /// Has what it says printed.
+    private void measure(String who, String user) throws IOException, InterruptedException {
+        // The client's own first requests take long, too.
+        for (int i = 0; i < ROUNDS; i++) {
+            assertThat(send(HttpRequest.newBuilder(URI.create(address("/health/live")))))
+                    .extracting(HttpResponse::statusCode)
+                    .isEqualTo(200);
+        }
+        System.out.println("ms until the answer is there, for " + who + ": first, then median");
+        double login = System.nanoTime();
+        HttpResponse<String> session =
+                send(
+                        HttpRequest.newBuilder(URI.create(address("/console/api/login")))
+                                .header("Content-Type", "application/json")
+                                .header("X-Odradek-Console", "1")
+                                .POST(
+                                        BodyPublishers.ofString(
+                                                "{\"user\":\"%s\",\"password\":\"%s-secret\"}"
+                                                        .formatted(user, user))));
+        System.out.printf(Locale.ROOT, "%-40s %6.1f%n", "login", millisSince(login));
+        assertThat(session.statusCode()).as(session.body()).isEqualTo(200);
+        String cookie = session.headers().firstValue("Set-Cookie").orElseThrow().split(";")[0];
+        for (String path : PATHS) {
+            var times = new ArrayList<Double>();
+            for (int i = 0; i <= ROUNDS; i++) {
+                double start = System.nanoTime();
+                HttpResponse<String> answer =
+                        send(
+                                HttpRequest.newBuilder(URI.create(address("/console/api/" + path)))
+                                        .header("Cookie", cookie));
+                times.add(millisSince(start));
+                assertThat(answer.statusCode()).as(path + answer.body()).isIn(200, 403, 404);
+            }
+            double first = times.removeFirst();
+            times.sort(null);
+            System.out.printf(
+                    Locale.ROOT, "%-40s %6.1f %6.1f%n", path, first, times.get(ROUNDS / 2));
+        }
+    }
+
+    private static double millisSince(double startNanos) {
+        return (System.nanoTime() - startNanos) / 1e6;
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request)
+            throws IOException, InterruptedException {
+        return client.send(request.build(), BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,47 @@
+package dev.odradek.compat.coordinators;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Harm;
+import dev.odradek.compat.traffic.Traffic;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// Stock consumers with `group.protocol=consumer` read all that is written, while members of their
+/// group die without a word and nodes are killed, the coordinator among them.
+class ConsumerGroupsIT {
+    private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);
+    private static final long SEED = Long.getLong("seed", 1);
+
+    /// A dead member is missed after six seconds instead of 45.
+    private static final Map<String, String> SHORT_SESSIONS =
+            Map.of(
+                    "group.consumer.session.timeout.ms", "6000",
+                    "group.consumer.min.session.timeout.ms", "6000",
+                    "group.consumer.heartbeat.interval.ms", "1000",
+                    "group.consumer.min.heartbeat.interval.ms", "1000");
+
+    @Test
+    void theGroupReadsEverythingWhileMembersAndNodesDie() {
+        var random = new Random(SEED);
+        try (var cluster =
+                Cluster.create("consumer-groups", Shape.combined(3), SHORT_SESSIONS)
+                        .of(Node.Kind.underTest())) {
+            cluster.format().start();
+            try (var traffic = Traffic.start(cluster, Traffic.Plan.usual("new-groups"), SEED)) {
+                for (int round = 1; round <= ROUNDS; round++) {
+                    traffic.replaceMember();
+                    traffic.pause(random.nextInt(1_000));
+                    Member hurt = cluster.member(1 + random.nextInt(3));
+                    Harm.KILLED.inflict(hurt, traffic);
+                    traffic.awaitInSync();
+                    traffic.check("after round " + round);
+                }
+                traffic.finish();
+            }
+        }
+    }
+}

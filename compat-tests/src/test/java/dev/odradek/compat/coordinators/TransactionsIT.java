@@ -1,0 +1,159 @@
+package dev.odradek.compat.coordinators;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Figures;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.NumberedTopic;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Copiers;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Writers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// Kafka's own copier of records copies a topic in transactions while nodes and copiers are killed,
+/// in turn and random ones: a reader of what is committed finds the copy equal to the original.
+///
+/// `-Dodradek.crash.records=1000000 -Dodradek.crash.kills=100` for more than a few, `-Dseed=` for
+/// the same kills again.
+class TransactionsIT {
+    private static final Kind KIND = Kind.underTest();
+    private static final int KILLS = Integer.getInteger("odradek.crash.kills", 2);
+    private static final int RECORDS = Integer.getInteger("odradek.crash.records", 5_000);
+    private static final long SEED = Long.getLong("seed", 1);
+
+    private static final String ORIGINAL = "original";
+    private static final int PARTITIONS = 2;
+    private static final int RECORDS_PER_TRANSACTION = Math.max(20, RECORDS / 1_000);
+    private static final int MORE_MS_MAX = 1_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration COPIED = Duration.ofMinutes(RECORDS / 20_000 + 4L);
+
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "broker.session.timeout.ms", "5000",
+                    "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
+
+    private final Random random = new Random(SEED);
+
+    /// What happens while records are copied.
+    @FunctionalInterface
+    private interface Event {
+        void happen(Copiers copying, String copy);
+    }
+
+    @Test
+    void aCopyEqualsTheOriginalWhoeverIsKilled() {
+        copy("transactions", this::kills, KIND);
+    }
+
+    @Test
+    void aCopyEqualsTheOriginalBesideKafkaNodes() {
+        copy("transactions-mixed", this::kills, KIND, Kind.KAFKA, KIND);
+    }
+
+    /// Kafka's nodes are replaced one by one, and then back; a copier is killed after each.
+    @Test
+    @EnabledIfSystemProperty(named = "odradek.crash.kills", matches = "[1-9][0-9]+")
+    void aCopyEqualsTheOriginalWhileNodesAreReplaced() {
+        copy("transactions-replaced", this::replacements, Kind.KAFKA);
+    }
+
+    private Queue<Event> kills(Cluster cluster, Topics topics) {
+        Queue<Event> events = new ArrayDeque<>();
+        for (int kill = 0; kill < KILLS; kill++) {
+            events.add(
+                    kill % 2 == 0
+                            ? (copying, _) -> copying.killOnce(random.nextInt(PARTITIONS))
+                            : (_, copy) -> killNode(cluster, topics, copy));
+        }
+        return events;
+    }
+
+    private Queue<Event> replacements(Cluster cluster, Topics topics) {
+        Queue<Event> events = new ArrayDeque<>();
+        for (Kind kind : List.of(KIND, Kind.KAFKA)) {
+            for (Member member : cluster.members()) {
+                events.add((_, _) -> {
+                    member.stop().become(kind).start();
+                    awaitInSync(topics);
+                });
+                events.add((copying, _) -> copying.killOnce(random.nextInt(PARTITIONS)));
+            }
+        }
+        return events;
+    }
+
+    private void copy(String name, BiFunction<Cluster, Topics, Queue<Event>> plan, Kind... kinds) {
+        System.out.println(name + " with -Dseed=" + SEED);
+        try (var cluster = Cluster.create(name, Shape.combined(3), SETTINGS).of(kinds)) {
+            cluster.format().start();
+            var topics = new Topics(cluster.bootstrap());
+            topics.create(ORIGINAL, PARTITIONS, Map.of());
+            var original = new NumberedTopic(cluster.bootstrap(), ORIGINAL, PARTITIONS, RECORDS);
+            original.write();
+            Queue<Event> events = plan.apply(cluster, topics);
+            int happened = events.size();
+            int copies = 0;
+            int copiers = 0;
+            long beginning = System.nanoTime();
+            while (!events.isEmpty()) {
+                String copy = "copy-" + ++copies;
+                topics.create(copy, PARTITIONS, Map.of());
+                var what = new Copiers.Plan(ORIGINAL, copy, PARTITIONS, RECORDS_PER_TRANSACTION);
+                long deadline = System.nanoTime() + COPIED.toNanos();
+                try (var copying = Copiers.start(cluster, what)) {
+                    while (!copying.areDone()) {
+                        assertThat(System.nanoTime())
+                                .withFailMessage(() -> copying + "\n" + cluster.printed())
+                                .isLessThan(deadline);
+                        Writers.pauseMs(random.nextInt(MORE_MS_MAX));
+                        if (!events.isEmpty()) {
+                            events.remove().happen(copying, copy);
+                        }
+                    }
+                    copiers += copying.starts();
+                }
+                original.copiedTo(copy).checkCommitted();
+            }
+            new Figures(name + ", seed " + SEED, Arrays.toString(kinds))
+                    .row("kills and replacements", happened)
+                    .row("copies", copies)
+                    .row("records of each", RECORDS)
+                    .row("copiers started", copiers)
+                    .row("seconds", (System.nanoTime() - beginning) / 1e9)
+                    .print();
+        }
+    }
+
+    /// Kills a node, and starts it again when the others lead what it led.
+    private void killNode(Cluster cluster, Topics topics, String copy) {
+        Member killed = cluster.member(1 + random.nextInt(cluster.members().size()));
+        killed.kill();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (topics.leaders(copy).contains(killed.id())) {
+            assertThat(System.nanoTime())
+                    .withFailMessage(() -> killed + " still leads\n" + cluster.printed())
+                    .isLessThan(deadline);
+            Writers.pauseMs(50);
+        }
+        killed.start();
+        awaitInSync(topics);
+    }
+
+    /// Those of transactions and offsets are there once a copier has needed them.
+    private static void awaitInSync(Topics topics) {
+        topics.names().forEach(topic -> topics.awaitInSync(topic, PATIENCE));
+    }
+}

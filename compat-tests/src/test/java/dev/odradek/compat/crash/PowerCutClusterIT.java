@@ -1,0 +1,127 @@
+package dev.odradek.compat.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.disk.Ext4Image;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Figures;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Traffic;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The power of all three nodes is cut at once, so that no replica's memory helps: each node's data
+/// is on a disk of its own, an ext4 file system on a loop device. Where each message is flushed
+/// nothing acknowledged is lost; Apache Kafka without that loses some, or the rig is blind.
+///
+/// `-Dodradek.crash.cuts=20` for more cuts than a few, `-Dseed=` for the same moments again,
+/// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+@Tag("alone")
+class PowerCutClusterIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final int CUTS = Integer.getInteger("odradek.crash.cuts", 1);
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int NODES = 3;
+    private static final long IMAGE_BYTES = 2L << 30;
+    private static final int LOAD_MS = 2_000;
+    private static final int MORE_MS_MAX = 2_000;
+    private static final Map<String, String> FLUSHED = Map.of("log.flush.interval.messages", "1");
+
+    private final Random random = new Random(SEED);
+    private final List<Ext4Image> disks = new ArrayList<>();
+
+    @Test
+    void nothingAcknowledgedIsLostWhereEachMessageIsFlushed() {
+        System.out.println("power cuts of three " + KIND + " nodes with -Dseed=" + SEED);
+        try (var cluster = cluster("cuts-flushed", KIND, FLUSHED);
+                var traffic = Traffic.start(cluster, Traffic.Plan.usual("flushed"), SEED)) {
+            for (int cut = 1; cut <= CUTS; cut++) {
+                traffic.pause(LOAD_MS + random.nextInt(MORE_MS_MAX));
+                cut();
+                cluster.members().forEach(Member::kill);
+                restart(cluster);
+                traffic.awaitFlow();
+                traffic.check("after cut " + cut);
+            }
+            Traffic.Outcome outcome = traffic.finish();
+            outcome.addTo(
+                            new Figures("power cuts of all nodes, flushed", KIND.toString())
+                                    .row("cuts", CUTS))
+                    .print();
+        } finally {
+            disks.forEach(Ext4Image::close);
+        }
+    }
+
+    @Test
+    void kafkaLosesAcknowledgedRecordsWhereNothingIsFlushed() {
+        try (var cluster = cluster("cuts-unflushed", Node.Kind.KAFKA, Map.of());
+                var traffic = Traffic.start(cluster, Traffic.Plan.usual("unflushed"), SEED)) {
+            traffic.pause(LOAD_MS + random.nextInt(MORE_MS_MAX));
+            cut();
+            traffic.abandon();
+            cluster.members().forEach(Member::kill);
+            restart(cluster);
+            long lost = traffic.lost();
+            new Figures("power cut of all nodes, not flushed", "KAFKA")
+                    .row("acknowledged", traffic.acknowledged())
+                    .row("of them lost", lost)
+                    .print();
+            assertThat(lost).as("lost, as a rig must see").isPositive();
+        } finally {
+            disks.forEach(Ext4Image::close);
+        }
+    }
+
+    private Cluster cluster(String name, Node.Kind kind, Map<String, String> settings) {
+        for (int id = 1; id <= NODES; id++) {
+            disks.add(Ext4Image.create(name + "-disk-" + id, IMAGE_BYTES));
+        }
+        var cluster =
+                Cluster.create(
+                                name,
+                                Shape.combined(NODES),
+                                id -> {
+                                    var all = new HashMap<>(settings);
+                                    all.put(
+                                            "log.dirs",
+                                            disks.get(id - 1).path().resolve("data").toString());
+                                    return all;
+                                },
+                                port -> port)
+                        .of(kind)
+                        .format();
+        disks.forEach(Ext4Image::sync);
+        return cluster.start();
+    }
+
+    /// At once, for a disk that is busy takes its time to say that it is cut.
+    private void cut() {
+        var cutting =
+                disks.stream()
+                        .map(disk ->
+                                CompletableFuture.runAsync(
+                                        disk::cut, task -> Thread.ofPlatform().start(task)))
+                        .toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(cutting).join();
+        } catch (CompletionException e) {
+            // What skips a test must reach it as it is.
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private void restart(Cluster cluster) {
+        disks.forEach(Ext4Image::powerUp);
+        cluster.start();
+    }
+}

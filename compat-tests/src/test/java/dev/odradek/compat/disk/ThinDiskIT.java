@@ -1,0 +1,164 @@
+package dev.odradek.compat.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.disk.ThinDisk.FileSystem;
+import dev.odradek.compat.harness.Folders;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A disk takes records into memory and refuses them later, and another process may hear of that
+/// first. What the node counts as flushed is there all the same when the memory is gone, and the
+/// log names the directory that has failed.
+///
+/// Runs with `-Dodradek.crash.thin=true` alone: the disk may refuse what the file system keeps of
+/// itself, too, and then no broker can read it.
+@EnabledIfSystemProperty(named = "odradek.crash.thin", matches = "true")
+@Tag("alone")
+class ThinDiskIT {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final String TOPIC = "thin";
+    // Enough for them to be flushed together.
+    private static final int PARTITIONS = 24;
+    private static final int VALUE_BYTES = 60_000;
+    private static final int ROUNDS_MAX = 300;
+
+    private final Random random = new Random(SEED);
+
+    @ParameterizedTest
+    @CsvSource({
+        "EXT4, false",
+        "EXT4, true",
+        "XFS, false",
+        "XFS, true",
+        "OVERLAY, false",
+        "OVERLAY, true"
+    })
+    void whatCountsAsFlushedIsOnTheDevice(FileSystem fileSystem, boolean neighbourSyncs)
+            throws IOException {
+        System.out.println(fileSystem + " with -Dseed=" + SEED);
+        Path metadata = Home.work().resolve("thin-disk-metadata");
+        Folders.deleteTree(metadata);
+        try (var disk = ThinDisk.create("thin-disk", fileSystem);
+                Node node = node(disk, metadata)) {
+            new Topics(node.bootstrap()).create(TOPIC, PARTITIONS, Map.of());
+
+            long acknowledged = produceUntilItFails(node, disk, neighbourSyncs);
+
+            Path data = node.dataDirectory();
+            assertThat(node.process().printed()).contains(data + " has failed");
+            Map<Integer, Long> flushed = recoveryPoints(data);
+            node.kill();
+            disk.mend();
+            node.start(Node.Kind.underTest());
+            var topics = new Topics(node.bootstrap());
+            long sum = 0;
+            for (var each : flushed.entrySet()) {
+                assertThat(topics.end(TOPIC, each.getKey()))
+                        .as("end of partition %d", each.getKey())
+                        .isGreaterThanOrEqualTo(each.getValue());
+                sum += each.getValue();
+            }
+            System.out.printf(
+                    "%s, neighbour syncs %s: %d acknowledged, %d of them flushed, none lost%n",
+                    fileSystem, neighbourSyncs, acknowledged, sum);
+            assertThat(sum).as("records that were flushed").isPositive();
+            node.stop();
+        }
+    }
+
+    private static Node node(ThinDisk disk, Path metadata) {
+        Map<String, String> settings =
+                Map.of(
+                        "log.dirs",
+                        disk.path().resolve("data").toString(),
+                        "metadata.log.dir",
+                        metadata.toString(),
+                        "log.initial.task.delay.ms",
+                        "100",
+                        "log.flush.offset.checkpoint.interval.ms",
+                        "100");
+        return Node.create("thin-disk-node", settings)
+                .format(Node.Kind.underTest())
+                .start(Node.Kind.underTest());
+    }
+
+    /// The last log directory takes the node with it.
+    ///
+    /// @return records acknowledged
+    private long produceUntilItFails(Node node, ThinDisk disk, boolean neighbourSyncs) {
+        long acknowledged = 0;
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "acks",
+                        "all",
+                        "linger.ms",
+                        0,
+                        "request.timeout.ms",
+                        2_000,
+                        "delivery.timeout.ms",
+                        2_000);
+        try (var producer =
+                new KafkaProducer<>(
+                        settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int round = 0; node.process().isAlive(); round++) {
+                assertThat(round).as("rounds that the disk seems to take").isLessThan(ROUNDS_MAX);
+                var answers = new ArrayList<Future<?>>();
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    byte[] value = new byte[VALUE_BYTES];
+                    random.nextBytes(value);
+                    answers.add(producer.send(new ProducerRecord<>(TOPIC, partition, null, value)));
+                }
+                for (var answer : answers) {
+                    acknowledged += isAcknowledged(answer) ? 1 : 0;
+                }
+                if (neighbourSyncs) {
+                    disk.syncByNeighbour();
+                }
+            }
+        }
+        return acknowledged;
+    }
+
+    private static boolean isAcknowledged(Future<?> answer) {
+        try {
+            answer.get();
+            return true;
+        } catch (ExecutionException e) {
+            return false;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /// What the node has told its next start to be on the device.
+    private static Map<Integer, Long> recoveryPoints(Path data) throws IOException {
+        var points = new TreeMap<Integer, Long>();
+        for (String line : Files.readAllLines(data.resolve("recovery-point-offset-checkpoint"))) {
+            String[] parts = line.split(" ");
+            if (parts[0].equals(TOPIC)) {
+                points.put(Integer.valueOf(parts[1]), Long.valueOf(parts[2]));
+            }
+        }
+        return points;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.odradek.compat.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Requirement;
+import dev.odradek.compat.traffic.CopiedOnce;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A job of Apache Flink with an exactly-once sink. After its end it commits the transactions of
+/// its last checkpoint over connections that did not begin them, and aborts all later ones. To find
+/// those it either tries all names that it may have given, or asks the broker for its transactions.
+class FlinkIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INCREMENTING", "POOLING"})
+    void aJobCopiesEachRecordOnceAcrossKills(String naming) {
+        try (Node node = Node.create("flink-" + naming, Map.of())) {
+            CopiedOnce.acrossKills(
+                    node, Node.Kind.underTest(), "copy", name -> launch(node, name, naming));
+        }
+    }
+
+    /// The first job ends by itself at the worst moment, which a kill would seldom meet.
+    private static Child launch(Node node, String name, String naming) {
+        boolean first = !Files.exists(node.directory().resolve("checkpoints"));
+        Child job = start(node, name, naming, first);
+        if (first) {
+            assertThat(job.awaitExit(PATIENCE)).as(job.printed()).isEqualTo(137);
+        }
+        return job;
+    }
+
+    private static Child start(Node node, String name, String naming, boolean endsBeforeCommit) {
+        Path built = Home.checkout().resolve("compat-tests/flink/target");
+        if (!Files.isDirectory(built.resolve("lib"))) {
+            Requirement.missing("Apache Flink", "mvn -pl compat-tests/flink package");
+        }
+        return Child.start(
+                node.directory(),
+                name,
+                Map.of(),
+                List.of(
+                        Home.java(),
+                        "-Xmx384m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        built.resolve("classes") + File.pathSeparator + built.resolve("lib/*"),
+                        "dev.odradek.compat.flink.FlinkCopy",
+                        node.bootstrap(),
+                        CopiedOnce.ORIGINAL,
+                        "copy",
+                        Integer.toString(CopiedOnce.PARTITIONS),
+                        node.directory().resolve("checkpoints").toString(),
+                        naming,
+                        Boolean.toString(endsBeforeCommit)));
+    }
+}

@@ -1,0 +1,136 @@
+package dev.odradek.compat.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.NumberedTopic;
+import dev.odradek.compat.traffic.CopiedOnce;
+import dev.odradek.compat.traffic.StreamsCopy;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Writers;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment;
+import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.junit.jupiter.api.Test;
+
+/// Applications of Kafka Streams with `exactly_once_v2` and a store: neither their output nor their
+/// stores have a record twice.
+class StreamsIT {
+    private static final Node.Kind KIND = Node.Kind.underTest();
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String COPY = "copy";
+    private static final int RECORDS = 30_000;
+
+    /// Who is killed is missed soon, and each store has a copy.
+    private static final Map<String, String> STREAMS_GROUPS =
+            Map.of(
+                    "group.streams.min.session.timeout.ms", "3000",
+                    "group.streams.session.timeout.ms", "3000",
+                    "group.streams.min.heartbeat.interval.ms", "500",
+                    "group.streams.heartbeat.interval.ms", "500",
+                    "group.streams.num.standby.replicas", "1");
+
+    @Test
+    void anApplicationCountsEachRecordOnceAcrossKills() {
+        try (Node node = Node.create("streams", Map.of())) {
+            CopiedOnce.acrossKills(node, KIND, COPY, name -> launch(node, name, "classic"));
+        }
+    }
+
+    /// The broker assigns the tasks: one for each process, and a standby of the other's.
+    @Test
+    void aStandbyOfAStreamsGroupGoesOnWhereAKilledProcessWas()
+            throws ExecutionException, InterruptedException {
+        try (Node node = Node.create("streams-groups", STREAMS_GROUPS)) {
+            node.format(KIND).start(KIND);
+            var topics = new Topics(node.bootstrap());
+            topics.create(CopiedOnce.ORIGINAL, CopiedOnce.PARTITIONS, Map.of());
+            topics.create(COPY, CopiedOnce.PARTITIONS, Map.of());
+            var original =
+                    new NumberedTopic(
+                            node.bootstrap(), CopiedOnce.ORIGINAL, CopiedOnce.PARTITIONS, RECORDS);
+            try (Child killed = launch(node, "killed", "streams");
+                    Child survivor = launch(node, "survivor", "streams")) {
+                original.write(0, RECORDS / 3);
+                awaitStandbys(node, killed, survivor);
+                original.write(RECORDS / 3, RECORDS / 3);
+                killed.kill();
+                original.write(RECORDS / 3 * 2, RECORDS / 3);
+
+                original.copiedTo(COPY).checkCommitted();
+                survivor.terminate(PATIENCE);
+            }
+        }
+    }
+
+    private static void awaitStandbys(Node node, Child... processes)
+            throws ExecutionException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            Collection<StreamsGroupMemberDescription> members = List.of();
+            while (members.size() != processes.length
+                    || !members.stream().allMatch(member -> hasBoth(member.assignment()))) {
+                Collection<StreamsGroupMemberDescription> seen = members;
+                assertThat(System.nanoTime())
+                        .withFailMessage(() ->
+                                "no task and standby for each of "
+                                        + seen
+                                        + "\n"
+                                        + processes[0].printed()
+                                        + processes[1].printed())
+                        .isLessThan(deadline);
+                Writers.pauseMs(50);
+                members = members(admin);
+            }
+        }
+    }
+
+    private static Collection<StreamsGroupMemberDescription> members(Admin admin)
+            throws ExecutionException, InterruptedException {
+        try {
+            return admin.describeStreamsGroups(List.of(COPY))
+                    .describedGroups()
+                    .get(COPY)
+                    .get()
+                    .members();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof GroupIdNotFoundException) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private static boolean hasBoth(StreamsGroupMemberAssignment assignment) {
+        return assignment.activeTasks().size() == 1 && assignment.standbyTasks().size() == 1;
+    }
+
+    private static Child launch(Node node, String name, String groupProtocol) {
+        return Child.start(
+                node.directory(),
+                name,
+                Map.of(),
+                List.of(
+                        Home.java(),
+                        "-Xmx256m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        Home.kafkaClassPath(),
+                        StreamsCopy.class.getName(),
+                        node.bootstrap(),
+                        CopiedOnce.ORIGINAL,
+                        COPY,
+                        Integer.toString(CopiedOnce.PARTITIONS),
+                        node.directory().resolve("state-of-" + name).toString(),
+                        groupProtocol));
+    }
+}

@@ -1,0 +1,168 @@
+package dev.odradek.compat.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.tools.attach.VirtualMachine;
+import dev.odradek.compat.harness.Node;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import javax.management.MBeanAttributeInfo;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+/// After the same work a node has the MBeans that Apache Kafka has of requests, connections,
+/// controller, quorum and coordinators, with the same attributes.
+class NodeMetricsIT {
+    private static final List<String> DOMAINS =
+            List.of(
+                    "kafka.network:*",
+                    "kafka.server:type=socket-server-metrics,*",
+                    "kafka.server:type=KafkaRequestHandlerPool,*",
+                    "kafka.controller:*",
+                    "kafka.coordinator.group:*",
+                    "kafka.server:type=KafkaServer,*",
+                    "kafka.server:type=ControllerServer,*",
+                    "kafka.server:type=MetadataLoader,*",
+                    "kafka.server:type=raft-metrics",
+                    "kafka.server:type=SnapshotEmitter,*",
+                    "kafka.server:type=BrokerMetadataListener,*",
+                    "kafka.server:type=AssignmentsManager,*",
+                    "kafka.server:type=raft-channel-metrics",
+                    "kafka.server:type=heartbeat-metrics,*",
+                    "kafka.server:type=alter-partition-metrics,*",
+                    "kafka.server:type=forwarding-metrics,*",
+                    "kafka.server:type=txn-marker-channel-metrics",
+                    "kafka.server:type=AddPartitionsManager-channel-metrics",
+                    "kafka.server:type=node-metrics,*",
+                    "kafka.server:type=app-info*",
+                    "kafka.server:type=broker-metadata-metrics",
+                    "kafka.server:type=transaction-coordinator-metrics",
+                    "kafka.server:type=group-coordinator-metrics,*",
+                    "kafka.server:type=share-coordinator-metrics,*",
+                    "kafka.server:type=kafka-metrics-count");
+
+    /// By MBeans, the attributes that ours have not. The threads that Kafka has for them are not
+    /// there: those of its clients within a node.
+    private static final Map<String, String> LEFT_OUT =
+            Map.of(
+                    "type=(.*channel|heartbeat|alter-partition|forwarding)-metrics",
+                    "(io|select|io-wait)-.*|.*authentication.*|request-size-max");
+
+    /// What may be different, and why.
+    private static final Map<String, String> ALLOWED =
+            Map.of(
+                    "name=(RequestsPerSec|ErrorsPerSec),request=(ControllerRegistration"
+                            + "|BrokerRegistration|BrokerHeartbeat|AssignReplicasToDirs"
+                            + "|AllocateProducerIds|CreateTopics|Fetch.*)",
+                    "a broker asks a controller of its own process without a connection",
+                    "name=(RequestsPerSec|ErrorsPerSec),request=(GetTelemetrySubscriptions|PushTelemetry)",
+                    "Kafka takes clients' metrics only for a class of the user's",
+                    "request=ListGroups,",
+                    "a node of ours looks for groups that it cannot serve when it starts",
+                    "clientSoftwareName=",
+                    "Kafka remembers clients that have gone",
+                    "error=(?!NONE)",
+                    "whether a coordinator is ready at once depends on the moment",
+                    "name=(RequestsPerSec|ErrorsPerSec),request=(ApiVersions|Metadata"
+                            + "|DescribeCluster|FindCoordinator)",
+                    "how often and with which version clients ask depends on the moment");
+
+    @Test
+    void mbeansAreThoseOfKafka() throws Exception {
+        Map<String, Set<String>> expected = after(Node.Kind.KAFKA);
+        LEFT_OUT.forEach((beans, attributes) ->
+                expected.forEach((name, each) -> {
+                    if (Pattern.compile(beans).matcher(name).find()) {
+                        each.removeIf(attribute -> attribute.matches(attributes));
+                    }
+                }));
+        Map<String, Set<String>> found = after(Node.Kind.ODRADEK);
+
+        assertThat(found).containsAllEntriesOf(notAllowed(expected));
+        assertThat(expected).containsAllEntriesOf(notAllowed(found));
+    }
+
+    private static Map<String, Set<String>> notAllowed(Map<String, Set<String>> beans) {
+        var left = new TreeMap<>(beans);
+        left.keySet()
+                .removeIf(name ->
+                        ALLOWED.keySet().stream()
+                                .anyMatch(
+                                        allowed -> Pattern.compile(allowed).matcher(name).find()));
+        return left;
+    }
+
+    /// The attributes of each MBean.
+    @SuppressWarnings("BanJNDI") // the server is the one this test started
+    private static Map<String, Set<String>> after(Node.Kind kind) throws Exception {
+        try (Node node = Node.create("node-metrics-" + kind, Map.of())) {
+            node.format(kind).start(kind);
+            work(node.bootstrap());
+            VirtualMachine process = VirtualMachine.attach(Long.toString(node.process().pid()));
+            String address = process.startLocalManagementAgent();
+            process.detach();
+            try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
+                MBeanServerConnection server = connector.getMBeanServerConnection();
+                var quorum = new ObjectName("kafka.server:type=raft-metrics");
+                assertThat(((Number) server.getAttribute(quorum, "current-vote")).intValue())
+                        .isEqualTo(
+                                ((Number) server.getAttribute(quorum, "current-leader"))
+                                        .intValue());
+                return beans(server);
+            }
+        }
+    }
+
+    private static Map<String, Set<String>> beans(MBeanServerConnection server) throws Exception {
+        var beans = new TreeMap<String, Set<String>>();
+        for (String domain : DOMAINS) {
+            for (ObjectName name : server.queryNames(new ObjectName(domain), null)) {
+                String[] attributes =
+                        Arrays.stream(server.getMBeanInfo(name).getAttributes())
+                                .map(MBeanAttributeInfo::getName)
+                                .toArray(String[]::new);
+                assertThat(server.getAttributes(name, attributes))
+                        .as(name.toString())
+                        .hasSameSizeAs(attributes);
+                String any = name.toString().replaceAll("rocessor=\\d+", "rocessor=N");
+                beans.computeIfAbsent(any, _ -> new TreeSet<>()).addAll(List.of(attributes));
+            }
+        }
+        return beans;
+    }
+
+    private static void work(String bootstrap) throws Exception {
+        Map<String, Object> client = Map.of("bootstrap.servers", bootstrap);
+        try (Admin admin = Admin.create(client)) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
+        }
+        try (var producer =
+                new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("t", "k", "v")).get();
+        }
+        try (var consumer =
+                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+            var partition = new TopicPartition("t", 0);
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            assertThat(consumer.poll(Duration.ofSeconds(30)).count()).isEqualTo(1);
+        }
+    }
+}

@@ -1,0 +1,284 @@
+package dev.odradek.compat.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.tools.attach.VirtualMachine;
+import dev.odradek.compat.harness.Node;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import javax.management.Attribute;
+import javax.management.MBeanAttributeInfo;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+
+/// Partitions, logs, topics and replication have the MBeans that Apache Kafka gives them, and after
+/// the same work the same values.
+class StateMetricsIT {
+    private static final int RECORDS = 10;
+    private static final String TOPIC = "orders";
+    private static final String COMPACTED = "compacted";
+
+    private static final List<String> PATTERNS =
+            List.of(
+                    "kafka.cluster:*",
+                    "kafka.log:*",
+                    "kafka.utils:*",
+                    "kafka.server:type=ReplicaManager,*",
+                    "kafka.server:type=BrokerTopicMetrics,*",
+                    "kafka.server:type=ReplicaFetcherManager,*",
+                    "kafka.server:type=ReplicaAlterLogDirsManager,*",
+                    "kafka.server:type=Fetcher*,*",
+                    "kafka.server:type=Delayed*,*",
+                    "kafka.server:type=FetchSessionCache,*");
+
+    private static final List<String> SHARE_PATTERNS =
+            List.of(
+                    "kafka.server:type=*Share*,*",
+                    "kafka.server:type=BrokerTopicMetrics,name=*Share*,*");
+
+    /// Which ours has not, and why.
+    private static final Map<String, String> LEFT_OUT =
+            Map.of(
+                    "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec",
+                    "there is no remote storage");
+
+    /// Whose values may differ, and why.
+    private static final Map<String, String> MAY_DIFFER =
+            Map.of(
+                    "topic=__cluster_metadata",
+                    "each controller writes and rolls at its own times",
+                    "name=TotalFetchRequestsPerSec",
+                    "a matter of time",
+                    "name=TotalProduceRequestsPerSec",
+                    "producers try again while a new topic has no leader",
+                    "name=LogFlushRateAndTimeMs",
+                    "a matter of when what is flushed",
+                    "name=time-since-last-run-ms",
+                    "a matter of time",
+                    "name=RetentionSizeInPercent",
+                    "Kafka computes it every five minutes",
+                    "name=max-clean-time-secs",
+                    "Kafka's is any number before the first cleaning",
+                    "type=Delayed(Share)?FetchMetrics",
+                    "a matter of time",
+                    "name=(TotalShare|FetchLock|.*TopicPartitions)",
+                    "how often a member asks is a matter of time",
+                    "delayedOperation=Fetch",
+                    "Kafka's forgets who waited now and then");
+
+    /// What an MBean says.
+    ///
+    /// @param types of the values, by attribute
+    /// @param value of a gauge, or how much was counted
+    private record Bean(Map<String, String> types, Object value) {}
+
+    @Test
+    void afterTheSameWorkTheMBeansAreThoseOfKafka() throws Exception {
+        try (Node ours = Node.create("metrics-odradek", Map.of());
+                Node kafka = Node.create("metrics-kafka", Map.of())) {
+            ours.format(Node.Kind.ODRADEK).launch(Node.Kind.ODRADEK);
+            kafka.format(Node.Kind.ODRADEK).launch(Node.Kind.KAFKA);
+            work(ours.awaitStarted());
+            work(kafka.awaitStarted());
+            Map<String, Bean> own = beans(ours, PATTERNS);
+            Map<String, Bean> expected = beans(kafka, PATTERNS);
+            own.putAll(beansOfShareGroup(ours));
+            expected.putAll(beansOfShareGroup(kafka));
+
+            expected.keySet().removeAll(LEFT_OUT.keySet());
+            assertThat(own.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
+            SoftAssertions.assertSoftly(softly -> {
+                softly.assertThat(differences(own, expected, Bean::types)).isEmpty();
+                expected.keySet()
+                        .removeIf(name ->
+                                MAY_DIFFER.keySet().stream()
+                                        .anyMatch(each ->
+                                                Pattern.compile(each).matcher(name).find()));
+                softly.assertThat(differences(own, expected, Bean::value)).isEmpty();
+            });
+            ours.stop();
+            kafka.stop();
+        }
+    }
+
+    /// What is not as expected, and what it is, by the MBean's name.
+    private static Map<String, Object> differences(
+            Map<String, Bean> own, Map<String, Bean> expected, Function<Bean, Object> part) {
+        var different = new TreeMap<String, Object>();
+        expected.forEach((name, bean) -> {
+            Object found = part.apply(Objects.requireNonNull(own.get(name)));
+            if (!found.equals(part.apply(bean))) {
+                different.put(name, found + ", not " + part.apply(bean));
+            }
+        });
+        return different;
+    }
+
+    private static void work(Node node) throws Exception {
+        Map<String, Object> bootstrap = Map.of("bootstrap.servers", node.bootstrap());
+        try (Admin admin = Admin.create(bootstrap)) {
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic(TOPIC, 2, (short) 1)
+                                            .configs(Map.of("retention.bytes", "10000")),
+                                    new NewTopic(COMPACTED, 1, (short) 1)
+                                            .configs(Map.of("cleanup.policy", "compact")),
+                                    new NewTopic("deleted", 1, (short) 1)))
+                    .all()
+                    .get();
+            produce(node);
+            admin.deleteTopics(List.of("deleted")).all().get();
+        }
+        consume(node);
+    }
+
+    private static void produce(Node node) throws Exception {
+        var own = new Properties();
+        own.put("bootstrap.servers", node.bootstrap());
+        // Each record a batch, so that both take equally many bytes.
+        own.put("batch.size", "0");
+        own.put("enable.idempotence", "false");
+        var text = new StringSerializer();
+        try (var producer = new KafkaProducer<>(own, text, text)) {
+            for (int i = 0; i < RECORDS; i++) {
+                producer.send(new ProducerRecord<>(TOPIC, 0, "key", "value " + i)).get();
+            }
+            producer.send(new ProducerRecord<>("deleted", "key", "value")).get();
+            try {
+                producer.send(new ProducerRecord<>(COMPACTED, "without a key")).get();
+                throw new AssertionError("a compacted topic took a record without a key");
+            } catch (ExecutionException e) {
+                assertThat(e).hasCauseInstanceOf(InvalidRecordException.class);
+            }
+        }
+    }
+
+    private static void consume(Node node) {
+        var own = new Properties();
+        own.put("bootstrap.servers", node.bootstrap());
+        var text = new StringDeserializer();
+        var partition = new TopicPartition(TOPIC, 0);
+        try (var consumer = new KafkaConsumer<>(own, text, text)) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+            while (consumer.position(partition) < RECORDS) {
+                assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
+                consumer.poll(Duration.ofMillis(100));
+            }
+        }
+    }
+
+    /// While a member is there that has released a record, and then rejected it and accepted
+    /// another.
+    private static Map<String, Bean> beansOfShareGroup(Node node) throws Exception {
+        String group = "queue, \"quoted\"";
+        Map<String, Object> client =
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "group.id",
+                        group,
+                        "share.acknowledgement.mode",
+                        "explicit");
+        var text = new StringDeserializer();
+        try (Admin admin = Admin.create(client);
+                var producer =
+                        new KafkaProducer<>(
+                                client, new StringSerializer(), new StringSerializer());
+                var member = new KafkaShareConsumer<>(client, text, text)) {
+            var earliest =
+                    new AlterConfigOp(
+                            new ConfigEntry("share.auto.offset.reset", "earliest"),
+                            AlterConfigOp.OpType.SET);
+            var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(earliest))).all().get();
+            producer.send(new ProducerRecord<>(COMPACTED, "a", "value")).get();
+            producer.send(new ProducerRecord<>(COMPACTED, "b", "value")).get();
+            member.subscribe(List.of(COMPACTED));
+            var answers =
+                    new ArrayDeque<>(
+                            List.of(
+                                    AcknowledgeType.RELEASE,
+                                    AcknowledgeType.ACCEPT,
+                                    AcknowledgeType.REJECT));
+            long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+            while (!answers.isEmpty()) {
+                assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
+                member.poll(Duration.ofMillis(100))
+                        .forEach(each -> member.acknowledge(each, answers.remove()));
+                member.commitSync();
+            }
+            return beans(node, SHARE_PATTERNS);
+        }
+    }
+
+    @SuppressWarnings("BanJNDI") // the server is the one this test started
+    private static Map<String, Bean> beans(Node node, List<String> patterns) throws Exception {
+        VirtualMachine process = VirtualMachine.attach(Long.toString(node.process().pid()));
+        String address = process.startLocalManagementAgent();
+        process.detach();
+        var found = new TreeMap<String, Bean>();
+        try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
+            MBeanServerConnection server = connector.getMBeanServerConnection();
+            for (String pattern : patterns) {
+                for (ObjectName name : server.queryNames(new ObjectName(pattern), null)) {
+                    found.put(withoutFolder(name, node), bean(server, name));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static String withoutFolder(ObjectName name, Node node) {
+        return name.toString()
+                .replaceAll(Pattern.quote(node.directory().toAbsolutePath().toString()), "");
+    }
+
+    /// Kafka's `uncleanable-bytes` is an Integer as long as it is 0, and a Long later.
+    private static String type(Object value) {
+        return value instanceof Integer ? "Long" : value.getClass().getSimpleName();
+    }
+
+    private static Bean bean(MBeanServerConnection server, ObjectName name) throws Exception {
+        String[] attributes =
+                List.of(server.getMBeanInfo(name).getAttributes()).stream()
+                        .map(MBeanAttributeInfo::getName)
+                        .toArray(String[]::new);
+        var types = new TreeMap<String, String>();
+        Object value = "";
+        for (Attribute each : server.getAttributes(name, attributes).asList()) {
+            types.put(each.getName(), type(each.getValue()));
+            if (each.getName().equals("Value") || each.getName().equals("Count")) {
+                value = each.getValue().toString();
+            }
+        }
+        return new Bean(types, value);
+    }
+}

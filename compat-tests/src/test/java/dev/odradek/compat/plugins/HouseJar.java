@@ -1,0 +1,52 @@
+package dev.odradek.compat.plugins;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.example.HouseAgent;
+import org.example.HouseLedger;
+import org.example.HouseMetrics;
+import org.example.HouseRules;
+import org.example.HouseSecurity;
+import org.example.Knock;
+
+/// The classes of `org.example` as users bring theirs to a node.
+final class HouseJar {
+    private HouseJar() {}
+
+    static Path make(Path file) throws IOException {
+        List<Class<?>> types =
+                new ArrayList<>(
+                        List.of(
+                                HouseAgent.class,
+                                HouseLedger.class,
+                                HouseRules.class,
+                                HouseMetrics.class,
+                                HouseSecurity.class,
+                                Knock.class));
+        for (Class<?> outer : List.copyOf(types)) {
+            types.addAll(List.of(outer.getDeclaredClasses()));
+        }
+        var manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", HouseAgent.class.getName());
+        try (var jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {
+            for (Class<?> type : types) {
+                String name = type.getName().replace('.', '/') + ".class";
+                try (InputStream bytes = type.getResourceAsStream("/" + name)) {
+                    jar.putNextEntry(new JarEntry(name));
+                    Objects.requireNonNull(bytes, name).transferTo(jar);
+                }
+            }
+        }
+        return file;
+    }
+}

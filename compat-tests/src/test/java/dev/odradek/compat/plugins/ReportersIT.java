@@ -1,0 +1,162 @@
+package dev.odradek.compat.plugins;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import java.io.File;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.example.HouseLedger;
+import org.junit.jupiter.api.Test;
+
+/// Reporters of metrics that were written for Apache Kafka.
+class ReportersIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String SAYS = "House ledger: ";
+
+    private static final String OF_TOPIC =
+            "kafka.server:type=BrokerTopicMetrics,name=%sPerSec,topic=%s ";
+
+    /// What may be different, and why.
+    private static final Map<String, String> ALLOWED =
+            Map.of(
+                    "^[\\w-]+-channel-metrics|^(alter-partition|directory-assignments|forwarding"
+                            + "|heartbeat|registration)-metrics|^ForwardingManager"
+                            + "|type=(AssignmentsManager|TransactionMarkerChannelManager)",
+                    "a node of ours has one connection for all that it asks another",
+                    "queue-size|exempt-request-time|type=AddPartitionsToTxnManager",
+                    "these queues and times are not measured here",
+                    "type=RequestMetrics,name=(RequestsPerSec|ErrorsPerSec)",
+                    "which requests were made depends on the moment",
+                    "clientSoftwareName=",
+                    "Kafka remembers clients that have gone",
+                    "ExpiresPerSec",
+                    "whether a request has waited in vain is a matter of time",
+                    "^odradek",
+                    "a metric of ours");
+
+    @Test
+    void reportersHearOfTheMetricsThatKafkaHas() throws Exception {
+        var settings =
+                Map.of(
+                        "metric.reporters", HouseLedger.class.getName(),
+                        "kafka.metrics.reporters", HouseLedger.class.getName());
+        try (Node ours = Node.create("reporters-odradek", settings);
+                Node kafka = Node.create("reporters-kafka", settings)) {
+            String jar = HouseJar.make(ours.directory().resolve("house.jar")).toString();
+            ours.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).launch(Node.Kind.ODRADEK);
+            kafka.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).launch(Node.Kind.KAFKA);
+            Set<String> found = heard(ours.awaitStarted());
+            Set<String> expected = heard(kafka.awaitStarted());
+
+            assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
+        }
+    }
+
+    /// It looks for Kafka's classes in the class path, where users add them.
+    @Test
+    void anAgentFindsTheMetricsInTheClassPath() throws Exception {
+        try (Node node = Node.create("reporters-agent", Map.of())) {
+            String jar = HouseJar.make(node.directory().resolve("house.jar")).toString();
+            String kafka =
+                    Stream.of(Home.kafkaClassPath().split(File.pathSeparator))
+                            .filter(each ->
+                                    each.matches(
+                                            ".*/(kafka-clients|kafka-server-common|metrics-core)-[^/]*"))
+                            .collect(Collectors.joining(File.pathSeparator));
+            node.format(Node.Kind.ODRADEK)
+                    .environment("CLASSPATH", kafka)
+                    .environment("KAFKA_OPTS", "-javaagent:" + jar)
+                    .launch(Node.Kind.ODRADEK);
+            node.process()
+                    .awaitOutput(
+                            "what the agent sees",
+                            out -> out.contains("House agent: the broker is in state "),
+                            PATIENCE);
+        }
+    }
+
+    /// What a reporter knows after some work.
+    private static Set<String> heard(Node node) throws Exception {
+        Map<String, Object> client = Map.of("bootstrap.servers", node.bootstrap());
+        try (Admin admin = Admin.create(client);
+                var producer =
+                        new KafkaProducer<>(
+                                client, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic("deleted", 1, (short) 1),
+                                    new NewTopic("last", 1, (short) 1),
+                                    new NewTopic("t.1", 1, (short) 1)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("deleted", "v")).get();
+            producer.send(new ProducerRecord<>("t.1", "v")).get();
+            consume(client, new TopicPartition("t.1", 0));
+            await(node, "+ " + OF_TOPIC.formatted("MessagesIn", "deleted"));
+            admin.deleteTopics(List.of("deleted")).all().get();
+            await(node, "- kafka.log:type=Log,name=Size,topic=deleted,partition=0 ");
+            await(node, "- " + OF_TOPIC.formatted("MessagesIn", "deleted"));
+            // A node of ours looks at one metric after the other while these come.
+            producer.send(new ProducerRecord<>("last", "v")).get();
+            for (String name : List.of("BytesIn", "MessagesIn", "TotalProduceRequests")) {
+                await(node, "+ " + OF_TOPIC.formatted(name, "last"));
+            }
+        }
+        return known(node);
+    }
+
+    private static Set<String> known(Node node) {
+        var known = new TreeSet<String>();
+        node.process()
+                .out()
+                .lines()
+                .filter(line -> line.startsWith(SAYS))
+                .forEach(line -> {
+                    String metric = line.substring(SAYS.length() + 2);
+                    if (line.startsWith(SAYS + "+")) {
+                        known.add(metric);
+                    } else {
+                        known.removeIf(each -> each.startsWith(metric + " "));
+                    }
+                });
+        known.removeIf(each ->
+                ALLOWED.keySet().stream()
+                        .anyMatch(allowed -> Pattern.compile(allowed).matcher(each).find()));
+        String folder = node.directory().toAbsolutePath().toString();
+        return known.stream()
+                .map(each ->
+                        each.replace(folder, "")
+                                .replace(folder.replace('.', '_'), "")
+                                .replaceAll("(rocessor[=.])\\d+", "$1N"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static void await(Node node, String said) {
+        node.process().awaitOutput(said, out -> out.contains(SAYS + said), PATIENCE);
+    }
+
+    private static void consume(Map<String, Object> client, TopicPartition partition) {
+        try (var consumer =
+                new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            assertThat(consumer.poll(PATIENCE).count()).isEqualTo(1);
+        }
+    }
+}

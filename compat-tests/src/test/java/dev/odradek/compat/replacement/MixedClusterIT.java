@@ -1,0 +1,193 @@
+package dev.odradek.compat.replacement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Figures;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.MetadataLog;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Kills;
+import dev.odradek.compat.traffic.Topics;
+import dev.odradek.compat.traffic.Traffic;
+import dev.odradek.compat.traffic.Writers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// Odradek and Apache Kafka in one cluster, in either role, under stock clients while nodes of both
+/// kinds are killed. In a run about Apache Kafka itself all of them are Apache Kafka.
+///
+/// `-Dodradek.mixed.minutes=10` for at least so long and 20 kills of each kind, at 1,000
+/// acknowledged records a second or more; `-Dseed=` for the same kills again.
+class MixedClusterIT {
+    private static final int MINUTES = Integer.getInteger("odradek.mixed.minutes", 0);
+    private static final int KILLS =
+            Integer.getInteger("odradek.mixed.kills", MINUTES > 0 ? 20 : 1);
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    // Controllers write snapshots and forget what is older; leaders drop who lags from the ISR
+    // before the controller fences him.
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "metadata.log.max.snapshot.interval.ms", "10000",
+                    "metadata.max.retention.ms", "10000",
+                    "replica.lag.time.max.ms", "2000");
+
+    @Test
+    void anOdradekBrokerLivesUnderKafkaControllers() {
+        goThrough(
+                "broker-among-kafka",
+                Shape.apart(1, 3),
+                Kind.KAFKA,
+                Kind.ODRADEK,
+                Kind.KAFKA,
+                Kind.KAFKA);
+    }
+
+    @Test
+    void kafkaBrokersLiveUnderAnOdradekController() {
+        goThrough(
+                "controller-of-kafka",
+                Shape.apart(1, 3),
+                Kind.ODRADEK,
+                Kind.KAFKA,
+                Kind.KAFKA,
+                Kind.KAFKA);
+    }
+
+    @Test
+    void votersOfBothKindsElectEachOther() {
+        goThrough("voters", Shape.combined(3), Kind.ODRADEK, Kind.KAFKA, Kind.ODRADEK);
+    }
+
+    /// Neither of two voters is elected without the other, so the one that has lost its log must
+    /// follow the other, and begins with a snapshot.
+    @Test
+    void votersLoadEachOthersSnapshots() {
+        Map<String, String> settings =
+                Map.of(
+                        "metadata.log.max.snapshot.interval.ms", "1000",
+                        "broker.session.timeout.ms", "5000");
+        // Static voters, since dynamic ones are lost with the log: Apache Kafka may then take the
+        // leader's answer for a bug, and end.
+        Shape shape = Shape.combined(2).with(Shape.Voters.STATIC);
+        try (var cluster =
+                Cluster.create("mixed-snapshots", shape, settings)
+                        .of(served(Kind.ODRADEK), served(Kind.KAFKA))) {
+            cluster.format().start();
+            var topics = new Topics(cluster.bootstrap());
+            topics.create("before", 1, Map.of());
+            losesItsLogAndFollows(cluster.member(2), cluster.member(1));
+            losesItsLogAndFollows(cluster.member(1), cluster.member(2));
+            topics.create("after", 1, Map.of());
+            assertThat(topics.end("before", 0)).isZero();
+        }
+    }
+
+    private static void losesItsLogAndFollows(Member loser, Member leader) {
+        MetadataLog lost = MetadataLog.of(loser);
+        MetadataLog kept = MetadataLog.of(leader);
+        awaitOwnSnapshot(kept);
+        loser.kill();
+        lost.lose();
+        loser.start();
+
+        assertThat(lost.start()).as("%s has not loaded a snapshot", loser).isPositive();
+        Path loaded = lost.snapshots().getFirst();
+        assertThat(MetadataLog.offset(loaded)).isEqualTo(lost.start());
+        assertThat(loaded)
+                .hasSameBinaryContentAs(kept.directory().resolve(loaded.getFileName().toString()));
+    }
+
+    /// One that the node did not load itself, nor was formatted with.
+    private static void awaitOwnSnapshot(MetadataLog log) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (log.snapshots().stream().noneMatch(one -> MetadataLog.offset(one) > log.start())) {
+            assertThat(System.nanoTime())
+                    .as("no snapshot in %s", log.directory())
+                    .isLessThan(deadline);
+            Writers.pauseMs(50);
+        }
+    }
+
+    private static void goThrough(String name, Shape shape, Kind... kinds) {
+        System.out.println(name + " with -Dseed=" + SEED);
+        Kind[] served = Arrays.stream(kinds).map(MixedClusterIT::served).toArray(Kind[]::new);
+        try (var cluster = Cluster.create("mixed-" + name, shape, SETTINGS).of(served)) {
+            cluster.format().start();
+            var plan = Traffic.Plan.usual("mixed").at(MINUTES > 0 ? 600 : 300);
+            try (var traffic = Traffic.start(cluster, plan, SEED)) {
+                Set<Kind> tried = EnumSet.noneOf(Kind.class);
+                var topics = new Topics(cluster.bootstrap());
+                for (Member broker : cluster.brokers()) {
+                    // While the active controller stands still, nobody's ISR changes.
+                    if (topics.activeController() != broker.id() && tried.add(broker.kind())) {
+                        isLeftBehindAndReturns(broker, cluster, traffic);
+                    }
+                }
+                var kills = new Kills(cluster, traffic, new Random(SEED));
+                kills.go(KILLS, Duration.ofMinutes(MINUTES));
+                assertThat(new Topics(cluster.bootstrap()).leaders("mixed"))
+                        .as("leaders")
+                        .containsExactlyInAnyOrderElementsOf(
+                                cluster.brokers().stream().map(Member::id).toList());
+                Traffic.Outcome outcome = traffic.finish();
+                outcome.addTo(
+                                new Figures(name, Arrays.toString(served))
+                                        .row("kills", kills.toString()))
+                        .print();
+                outcome.atLeast(MINUTES > 0 ? 1_000 : 0);
+            }
+        }
+    }
+
+    /// A broker stands still for less than its session: the leaders drop it from their ISRs by
+    /// themselves, and take it back.
+    private static void isLeftBehindAndReturns(Member broker, Cluster cluster, Traffic traffic) {
+        MetadataLog log = MetadataLog.of(cluster.member(broker.id() == 1 ? 2 : 1));
+        int before = log.records().size();
+        broker.pause();
+        try {
+            awaitLeftBehind(broker, log, before);
+        } finally {
+            broker.resume();
+        }
+        traffic.awaitFlow();
+        traffic.awaitInSync();
+        traffic.check("after " + broker + " stood still");
+    }
+
+    /// @param before how many records the log had when the broker was still there
+    private static void awaitLeftBehind(Member broker, MetadataLog log, int before) {
+        var isrWithout =
+                Pattern.compile("\"isr\":\\[(?!([0-9]+,)*" + broker.id() + "[,\\]])").asPredicate();
+        var fenced =
+                Pattern.compile(
+                                "\"brokerId\":"
+                                        + broker.id()
+                                        + ",\"brokerEpoch\":[0-9]+,\"fenced\":1")
+                        .asPredicate();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        List<String> since;
+        do {
+            assertThat(System.nanoTime()).as("%s is in sync", broker).isLessThan(deadline);
+            List<String> all = log.records();
+            since = all.subList(before, all.size());
+            assertThat(since).as("the controller was first").noneMatch(fenced);
+        } while (since.stream().noneMatch(isrWithout));
+    }
+
+    private static Kind served(Kind kind) {
+        return Kind.underTest() == Kind.KAFKA ? Kind.KAFKA : kind;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.odradek.compat.replacement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Shape;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// An Apache Kafka broker serves a share group, whose state is on another broker: the one under
+/// test and Apache Kafka in turn, on the same directory.
+class MixedShareStateIT {
+    private static final String TOPIC = "jobs";
+    private static final String GROUP = "workers";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "offsets.topic.num.partitions", "1",
+                    "share.coordinator.state.topic.num.partitions", "1",
+                    "share.coordinator.state.topic.min.isr", "1",
+                    "min.insync.replicas", "1");
+
+    @Test
+    @Timeout(400)
+    void recordsThatWereAcknowledgedDoNotComeAgain()
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var shape =
+                new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.DYNAMIC);
+        try (var cluster =
+                Cluster.create("mixed-share-state", shape, SETTINGS)
+                        .format()
+                        .of(Kind.KAFKA, Kind.underTest())
+                        .start()) {
+            Member serves = cluster.member(1);
+            Member keeps = cluster.member(2);
+            prepare(serves);
+
+            assertThat(work(serves, "a", "b", "c")).containsExactly("a", "b", "c");
+            for (Kind next : List.of(Kind.KAFKA, Kind.underTest())) {
+                keeps.stop();
+                keeps.become(next);
+                keeps.start();
+                // It reads the state anew.
+                serves.stop();
+                serves.start();
+
+                assertThat(work(serves, "d", "e")).containsExactly("d", "e");
+            }
+        }
+    }
+
+    private static void prepare(Member serves)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        try (var admin = Admin.create(settings(serves, Map.of()))) {
+            admin.createTopics(
+                            List.of(
+                                    on(1, TOPIC),
+                                    on(1, "__consumer_offsets"),
+                                    on(2, "__share_group_state")))
+                    .all()
+                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
+            var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    group,
+                                    List.of(new AlterConfigOp(earliest, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private static NewTopic on(int broker, String topic) {
+        return new NewTopic(topic, Map.of(0, List.of(broker)));
+    }
+
+    /// Writes records, and has a member of the group work until it has as many.
+    ///
+    /// @return what it got
+    private static List<String> work(Member serves, String... values)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        var serializer = new StringSerializer();
+        try (var producer =
+                new KafkaProducer<>(settings(serves, Map.of()), serializer, serializer)) {
+            for (String value : values) {
+                producer.send(new ProducerRecord<>(TOPIC, value))
+                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            }
+        }
+        var deserializer = new StringDeserializer();
+        var got = new ArrayList<String>();
+        try (var consumer =
+                new KafkaShareConsumer<>(
+                        settings(serves, Map.of("group.id", GROUP)), deserializer, deserializer)) {
+            consumer.subscribe(List.of(TOPIC));
+            long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+            while (got.size() < values.length) {
+                assertThat(System.nanoTime()).as("only %s", got).isLessThan(untilNanos);
+                consumer.poll(POLL).forEach(record -> got.add(record.value()));
+                consumer.commitSync()
+                        .forEach((partition, error) ->
+                                assertThat(error).as(partition.toString()).isEmpty());
+            }
+        }
+        return got;
+    }
+
+    private static Map<String, Object> settings(Member member, Map<String, String> own) {
+        Map<String, Object> settings = new HashMap<>(own);
+        settings.put("bootstrap.servers", member.node().bootstrap());
+        return settings;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.odradek.compat.replacement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Figures;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Host;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.traffic.Changes;
+import dev.odradek.compat.traffic.Traffic;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/replacing.md` says, and
+/// goes back: with the commands of the page, its paths and addresses apart. Each node has a machine
+/// and two log directories of its own, and every other one is a service.
+///
+/// Stock clients live through all of it: producers, a reader, a classic consumer group, and one
+/// that makes topics and changes settings. The seed draws how the controllers know each other;
+/// `-Dodradek.compat.all=true` for each way, with controllers apart from brokers too.
+class ReplacingPageIT {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final boolean ALL = Boolean.getBoolean("odradek.compat.all");
+    private static final String BEGINNING = "Replacing a Kafka node";
+    private static final String CHECKS = "Before you stop anything";
+    private static final String REPLACE = "Replace one node";
+    private static final String WAIT = "Wait until it has caught up";
+    private static final String SERVICE = "Under systemd";
+    private static final String BACK = "Go back to Kafka";
+
+    @ParameterizedTest
+    @MethodSource("shapes")
+    void theCommandsOfThePageReplaceALiveClusterAndGoBack(Shape shape) throws IOException {
+        System.out.println("replacing the nodes of " + shape + " with -Dseed=" + SEED);
+        Page page = Page.read("replacing.md");
+        assertThat(page.headings())
+                .containsExactlyInAnyOrder(BEGINNING, CHECKS, REPLACE, WAIT, SERVICE, BACK);
+        List<Host> hosts = new ArrayList<>();
+        try (var cluster =
+                Cluster.create("replacing", shape, ReplacingPageIT::directories, port -> port)
+                        .of(Kind.KAFKA)
+                        .format()) {
+            for (Member member : cluster.members()) {
+                hosts.add(Host.of(member, cluster.bootstrap()));
+            }
+            hosts.forEach(Host::startKafka);
+            hosts.forEach(host -> host.awaitLog("Kafka Server started"));
+            var plan = Traffic.Plan.usual("replaced").at(300);
+            try (var traffic = Traffic.start(cluster, plan, SEED)) {
+                hosts.forEach(host -> host.follow(page.blocks(BEGINNING)));
+                hosts.getFirst().follow(page.blocks(CHECKS));
+                try (var changes = Changes.start(cluster.bootstrap(), Duration.ofSeconds(1))) {
+                    for (Host host : hosts) {
+                        host.follow(page.blocks(host.isService() ? SERVICE : REPLACE));
+                        awaitCaughtUp(host, Kind.ODRADEK, page, traffic);
+                    }
+                    for (Host host : hosts.reversed()) {
+                        List<String> ways = page.blocks(BACK);
+                        host.follow(List.of(host.isService() ? ways.getLast() : ways.getFirst()));
+                        awaitCaughtUp(host, Kind.KAFKA, page, traffic);
+                    }
+                    int made = changes.finish();
+                    traffic.finish()
+                            .addTo(
+                                    new Figures("replaced by the manual", shape.toString())
+                                            .row("topics made, settings changed", made))
+                            .print();
+                }
+            }
+        } finally {
+            hosts.forEach(Host::close);
+        }
+    }
+
+    /// As the page says it on the first machine; elsewhere, in a short run, the clients ask the
+    /// same for a tenth of the processor time.
+    private static void awaitCaughtUp(Host host, Kind kind, Page page, Traffic traffic) {
+        if (ALL || host.member().id() == 1) {
+            host.follow(page.blocks(WAIT));
+            traffic.awaitFlow();
+        } else {
+            traffic.awaitInSync();
+            traffic.leadByPreference();
+        }
+        host.isServedBy(kind);
+        traffic.check("since " + kind + " serves " + host);
+    }
+
+    static List<Shape> shapes() {
+        List<Shape.Voters> voters = List.of(Shape.Voters.values());
+        return ALL
+                ? Stream.of(Shape.combined(3), Shape.apart(3, 3))
+                        .flatMap(shape -> voters.stream().map(shape::with))
+                        .toList()
+                : List.of(Shape.combined(3).with(voters.get(Math.floorMod(SEED, voters.size()))));
+    }
+
+    private static Map<String, String> directories(int id) {
+        Path node = Home.work().resolve("replacing/node-" + id);
+        return Map.of("log.dirs", node.resolve("data-1") + "," + node.resolve("data-2"));
+    }
+}

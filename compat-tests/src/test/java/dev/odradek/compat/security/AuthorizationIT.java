@@ -1,0 +1,289 @@
+package dev.odradek.compat.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.hostile.Wire;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+
+/// Every API with each permission taken away: the client gets the answer that Apache Kafka gives.
+/// Nobody logs in here, so that the client differs from the administrator by its address.
+class AuthorizationIT {
+    private static final String CLIENT = "127.0.0.2";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "authorizer.class.name",
+                    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "allow.everyone.if.no.acl.found",
+                    "true",
+                    // Lists show the same state of a streams group, however long the questions
+                    // take.
+                    "group.streams.initial.rebalance.delay.ms",
+                    "0");
+
+    private static final Map<ResourceType, List<AclOperation>> PERMISSIONS =
+            new TreeMap<>(
+                    Map.of(
+                            ResourceType.TOPIC,
+                            List.of(
+                                    AclOperation.READ,
+                                    AclOperation.WRITE,
+                                    AclOperation.CREATE,
+                                    AclOperation.DELETE,
+                                    AclOperation.ALTER,
+                                    AclOperation.DESCRIBE,
+                                    AclOperation.DESCRIBE_CONFIGS,
+                                    AclOperation.ALTER_CONFIGS,
+                                    AclOperation.ALL),
+                            ResourceType.GROUP,
+                            List.of(
+                                    AclOperation.READ,
+                                    AclOperation.DELETE,
+                                    AclOperation.DESCRIBE,
+                                    AclOperation.DESCRIBE_CONFIGS,
+                                    AclOperation.ALL),
+                            ResourceType.TRANSACTIONAL_ID,
+                            List.of(AclOperation.DESCRIBE, AclOperation.WRITE, AclOperation.ALL),
+                            ResourceType.CLUSTER,
+                            List.of(
+                                    AclOperation.CREATE,
+                                    AclOperation.ALTER,
+                                    AclOperation.DESCRIBE,
+                                    AclOperation.CLUSTER_ACTION,
+                                    AclOperation.DESCRIBE_CONFIGS,
+                                    AclOperation.ALTER_CONFIGS,
+                                    AclOperation.IDEMPOTENT_WRITE,
+                                    AclOperation.ALL)));
+
+    @Test
+    void whoMayNotDoSomethingGetsTheAnswerOfKafka() throws Exception {
+        Map<String, String> kafkas = answers(Node.Kind.KAFKA);
+        Map<String, String> ours = answers(Node.Kind.ODRADEK);
+        List<String> differences = new ArrayList<>();
+        kafkas.forEach((question, answer) -> {
+            if (!answer.equals(ours.get(question))) {
+                differences.add(
+                        question + "\n  kafka " + answer + "\n  ours  " + ours.get(question));
+            }
+        });
+
+        assertThat(ours).hasSameSizeAs(kafkas);
+        assertThat(differences).isEmpty();
+    }
+
+    /// The broker creates the internal topics of a streams group, with the rights of its members.
+    @Test
+    void whoMayNotCreateTopicsHearsWhichOnesItsApplicationLacks() throws Exception {
+        Node.Kind kind = Node.Kind.underTest();
+        try (Node node = Node.create("authorization-streams", SETTINGS)) {
+            node.format(kind).start(kind);
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+                prepare(node, admin);
+                var denied =
+                        List.of(
+                                denial(ResourceType.TOPIC, AclOperation.CREATE),
+                                denial(ResourceType.CLUSTER, AclOperation.CREATE));
+                admin.createAcls(denied).all().get();
+                awaitThat(List.of(admin), denied, true);
+            }
+
+            try (var wire = new Wire(node.port(), InetAddress.getByName(CLIENT))) {
+                wire.send(Wire.frame(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, counting()));
+                assertThat(wire.receive(PATIENCE))
+                        .isInstanceOfSatisfying(
+                                Wire.Reply.Answer.class,
+                                answer ->
+                                        assertThat(text(answer.bytes()))
+                                                .contains(
+                                                        "Internal topics are missing:"
+                                                                + " counts-changelog; Unauthorized"
+                                                                + " to CREATE on topics"
+                                                                + " counts-changelog."));
+            }
+        }
+    }
+
+    private static String text(ByteBuffer answer) {
+        return StandardCharsets.ISO_8859_1.decode(answer).toString();
+    }
+
+    /// The first words of a member that counts what it reads.
+    private static StreamsGroupHeartbeatRequestData counting() {
+        var changelog =
+                new StreamsGroupHeartbeatRequestData.TopicInfo().setName("counts-changelog");
+        var subtopology =
+                new StreamsGroupHeartbeatRequestData.Subtopology()
+                        .setSubtopologyId("0")
+                        .setSourceTopics(List.of("seen"))
+                        .setStateChangelogTopics(List.of(changelog));
+        return new StreamsGroupHeartbeatRequestData()
+                .setGroupId("counts")
+                .setMemberId("counter")
+                .setRebalanceTimeoutMs(30_000)
+                .setProcessId("process")
+                .setActiveTasks(List.of())
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of())
+                .setTopology(
+                        new StreamsGroupHeartbeatRequestData.Topology()
+                                .setSubtopologies(List.of(subtopology)));
+    }
+
+    private static Map<String, String> answers(Node.Kind kind) throws Exception {
+        String name = "authorization-" + kind.name().toLowerCase(Locale.ROOT);
+        try (Node node = Node.create(name, SETTINGS)) {
+            node.format(kind).start(kind);
+            int controller = controllerPort(node);
+            try (Admin ofBroker = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+                    Admin ofController =
+                            Admin.create(
+                                    Map.of("bootstrap.controllers", "127.0.0.1:" + controller))) {
+                prepare(node, ofBroker);
+                var lists = List.of(ofBroker, ofController);
+                Map<String, String> answers = new LinkedHashMap<>();
+                ask(node, controller, "everything is allowed", answers);
+                for (List<AclBinding> denied : denials()) {
+                    ofBroker.createAcls(denied).all().get();
+                    awaitThat(lists, denied, true);
+                    ask(node, controller, "without " + text(denied), answers);
+                    ofBroker.deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
+                            .all()
+                            .get();
+                    awaitThat(lists, denied, false);
+                }
+                return answers;
+            }
+        }
+    }
+
+    private static int controllerPort(Node node) throws IOException {
+        return Files.readAllLines(node.propertiesFile()).stream()
+                .filter(line -> line.startsWith("controller.quorum.bootstrap.servers="))
+                .map(line -> Integer.parseInt(line.substring(line.lastIndexOf(':') + 1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// A topic, a group and a transactional id; and everybody may do everything, by entries of the
+    /// list, so that one denial does not change what holds for the rest.
+    private static void prepare(Node node, Admin admin) throws Exception {
+        admin.createTopics(List.of(new NewTopic("seen", 1, (short) 1))).all().get();
+        admin.alterConsumerGroupOffsets(
+                        "readers", Map.of(new TopicPartition("seen", 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        Map<String, Object> transactional =
+                Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", "writer");
+        try (var producer =
+                new KafkaProducer<>(
+                        transactional, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.initTransactions();
+        }
+        List<AclBinding> all =
+                PERMISSIONS.keySet().stream()
+                        .map(type -> entry(type, "*", AclOperation.ALL, AclPermissionType.ALLOW))
+                        .toList();
+        admin.createAcls(all).all().get();
+        awaitThat(List.of(admin), all, true);
+    }
+
+    private static AclBinding entry(
+            ResourceType type, String host, AclOperation operation, AclPermissionType permission) {
+        String name = type == ResourceType.CLUSTER ? "kafka-cluster" : "*";
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", host, operation, permission));
+    }
+
+    /// Each permission alone, and together what can stand in for each other.
+    private static List<List<AclBinding>> denials() {
+        List<List<AclBinding>> denials = new ArrayList<>();
+        PERMISSIONS.forEach((type, operations) ->
+                operations.forEach(operation -> denials.add(List.of(denial(type, operation)))));
+        for (AclOperation operation :
+                List.of(AclOperation.CREATE, AclOperation.DELETE, AclOperation.ALL)) {
+            denials.add(
+                    List.of(
+                            denial(ResourceType.TOPIC, operation),
+                            denial(ResourceType.CLUSTER, operation)));
+        }
+        denials.add(
+                List.of(
+                        denial(ResourceType.GROUP, AclOperation.DESCRIBE),
+                        denial(ResourceType.CLUSTER, AclOperation.DESCRIBE)));
+        denials.add(
+                PERMISSIONS.keySet().stream().map(type -> denial(type, AclOperation.ALL)).toList());
+        return denials;
+    }
+
+    private static AclBinding denial(ResourceType type, AclOperation operation) {
+        return entry(type, CLIENT, operation, AclPermissionType.DENY);
+    }
+
+    private static String text(List<AclBinding> denied) {
+        return denied.stream()
+                .map(entry -> entry.entry().operation() + " " + entry.pattern().resourceType())
+                .sorted()
+                .toList()
+                .toString();
+    }
+
+    /// Brokers and controllers apply a change a moment after it is acknowledged.
+    private static void awaitThat(List<Admin> nodes, List<AclBinding> entries, boolean areThere)
+            throws ExecutionException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        for (Admin node : nodes) {
+            while (!isSo(node, entries, areThere)) {
+                assertThat(System.nanoTime()).as("%s: %s", entries, areThere).isLessThan(deadline);
+            }
+        }
+    }
+
+    private static boolean isSo(Admin node, List<AclBinding> entries, boolean areThere)
+            throws ExecutionException, InterruptedException {
+        Collection<AclBinding> known = node.describeAcls(AclBindingFilter.ANY).values().get();
+        return areThere ? known.containsAll(entries) : entries.stream().noneMatch(known::contains);
+    }
+
+    private static void ask(
+            Node node, int controller, String circumstances, Map<String, String> answers)
+            throws IOException {
+        InetAddress client = InetAddress.getByName(CLIENT);
+        for (Question question : Question.all()) {
+            int port = question.isForController() ? controller : node.port();
+            answers.put(circumstances + ": " + question, question.answer(port, client));
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package dev.odradek.compat.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.SaslLogin;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.harness.TokenNames;
+import dev.odradek.compat.harness.Transcript;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.token.delegation.DelegationToken;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+/// Delegation tokens: made and ended as with Apache Kafka, and good for a login at every node.
+class DelegationTokensIT {
+    private static final Kind KIND = Kind.underTest();
+    private static final String TOPIC = "orders";
+    private static final long PATIENCE_SECONDS = 30;
+    private static final SaslLogin ADMIN = user("admin");
+    private static final SaslLogin ANN = user("ann");
+    private static final SaslLogin BEN = user("ben");
+    private static final SaslLogin CAT = user("cat");
+
+    private static SaslLogin user(String name) {
+        return new SaslLogin("SCRAM-SHA-512", name, name + "-secret");
+    }
+
+    /// Clients log in and may do nothing, but for the administrator; nodes trust each other.
+    private static Cluster cluster(String name, Shape.Role... roles) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put(
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512");
+        for (String mechanism : List.of("SCRAM-SHA-256", "SCRAM-SHA-512")) {
+            var login = new SaslLogin(mechanism, "", "");
+            settings.put(login.setting("PLAINTEXT"), login.jaas(Map.of()));
+        }
+        settings.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.put("super.users", "User:ANONYMOUS;User:admin");
+        settings.put("delegation.token.secret.key", "secret-of-the-cluster");
+        return Cluster.create(name, new Shape(List.of(roles), Shape.Voters.DYNAMIC), settings);
+    }
+
+    private static Admin admin(Member at) {
+        Map<String, Object> settings = new HashMap<>(ADMIN.settings());
+        settings.put("bootstrap.servers", at.node().bootstrap());
+        return Admin.create(settings);
+    }
+
+    /// The users, as arguments of `kafka-storage.sh format`.
+    private static String[] users() {
+        return Stream.of(ADMIN, ANN, BEN, CAT)
+                .flatMap(user -> user.addScram().stream())
+                .toArray(String[]::new);
+    }
+
+    private static void createTopic(Member at) throws Exception {
+        try (Admin admin = admin(at)) {
+            var topic = new NewTopic(TOPIC, Optional.of(1), Optional.empty());
+            admin.createTopics(List.of(topic)).all().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private static DelegationToken make(Member at) throws Exception {
+        try (Admin admin = admin(at)) {
+            return admin.createDelegationToken()
+                    .delegationToken()
+                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /// Until a node has heard of a token that was made at another one.
+    private static void awaitKnown(Member at, DelegationToken token) throws Exception {
+        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        try (Admin admin = admin(at)) {
+            while (!admin.describeDelegationToken()
+                    .delegationTokens()
+                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .contains(token)) {
+                assertThat(System.nanoTime()).as("%s knows it", at).isLessThan(untilNanos);
+            }
+        }
+    }
+
+    private static SaslLogin login(String mechanism, DelegationToken token) {
+        return new SaslLogin(
+                mechanism, token.tokenInfo().tokenId(), token.hmacAsBase64String(), true);
+    }
+
+    /// @return the offset of the record, which only the administrator may write
+    private static long produce(Member at, SaslLogin login) throws Exception {
+        Map<String, Object> settings = new HashMap<>(login.settings());
+        settings.put("bootstrap.servers", at.node().bootstrap());
+        var text = new StringSerializer();
+        try (var producer = new KafkaProducer<>(settings, text, text)) {
+            return producer.send(new ProducerRecord<>(TOPIC, "hello"))
+                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .offset();
+        }
+    }
+
+    private static void assertRefused(Member at, SaslLogin login) {
+        assertThatThrownBy(() -> produce(at, login))
+                .hasRootCauseInstanceOf(SaslAuthenticationException.class)
+                .hasMessageContaining("due to invalid credentials with SASL mechanism");
+    }
+
+    @Test
+    void tokensAreMadeUsedAndEndedAsWithKafka() throws Exception {
+        try (Cluster cluster = cluster("tokens", Shape.Role.COMBINED, Shape.Role.BROKER)) {
+            cluster.of(KIND).format(users()).start();
+            Member first = cluster.member(1);
+            Member second = cluster.member(2);
+            createTopic(second);
+
+            DelegationToken token = make(second);
+            awaitKnown(first, token);
+            SaslLogin login = login("SCRAM-SHA-256", token);
+            assertThat(produce(first, login)).isEqualTo(0);
+            assertThat(produce(second, login("SCRAM-SHA-512", token))).isEqualTo(1);
+            assertRefused(first, login.wrong());
+            end(first, token);
+            assertRefused(first, login);
+
+            replay(cluster);
+        }
+    }
+
+    private static void end(Member at, DelegationToken token) throws Exception {
+        try (Admin admin = admin(at)) {
+            admin.expireDelegationToken(
+                            token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1))
+                    .expiryTimestamp()
+                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private static void replay(Cluster cluster) throws IOException {
+        Node node = cluster.member(1).node();
+        var names = new TokenNames(node.directory());
+        List.of(ADMIN, ANN, BEN, CAT).forEach(names::with);
+        new Transcript(node, node.bootstrap(), "", (_, line) -> names.named(line), names::meant)
+                .replay(Transcript.folder("token-transcripts").resolve("tokens.txt"));
+    }
+
+    @Test
+    void aDirectoryWithTokensChangesHands() throws Exception {
+        try (Cluster cluster = cluster("token-directory", Shape.Role.COMBINED)) {
+            cluster.of(KIND).format(users()).start();
+            Member node = cluster.member(1);
+            createTopic(node);
+            SaslLogin first = login("SCRAM-SHA-512", make(node));
+
+            node.stop().become(Kind.KAFKA).start();
+            assertThat(produce(node, first)).isEqualTo(0);
+            SaslLogin second = login("SCRAM-SHA-512", make(node));
+
+            node.stop().become(KIND).start();
+            assertThat(produce(node, first)).isEqualTo(1);
+            assertThat(produce(node, second)).isEqualTo(2);
+        }
+    }
+}

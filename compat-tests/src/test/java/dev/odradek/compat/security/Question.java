@@ -1,0 +1,154 @@
+package dev.odradek.compat.security;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.hostile.Wire;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.network.RequestConvertToJson;
+
+/// A line of `access-questions.txt`, and its answer as text: equal answers give equal texts,
+/// without what differs from run to run and with lists in the order of their elements' texts.
+///
+/// @param isForController on which listener it is asked
+/// @param isBrief whether the codes of errors are all that is told
+public record Question(
+        String line,
+        boolean isForController,
+        ApiKeys api,
+        short version,
+        boolean isBrief,
+        Message body) {
+    private static final Pattern LINE =
+            Pattern.compile("(controller )?(\\w+) (\\d+)(!?) (\\{.*\\})");
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /// Chosen by the node or by the clock, or said in our own words.
+    private static final Set<String> CHANGING =
+            Set.of(
+                    "throttleTimeMs",
+                    "port",
+                    "topicId",
+                    "producerId",
+                    "leaderEpoch",
+                    "errorMessage");
+
+    /// All that there are, in their order.
+    public static List<Question> all() throws IOException {
+        Path file = Home.checkout().resolve("compat-tests/src/test/resources/access-questions.txt");
+        List<Question> all = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            if (!line.isEmpty() && !line.startsWith("#")) {
+                all.add(of(line));
+            }
+        }
+        return all;
+    }
+
+    private static Question of(String line) throws IOException {
+        Matcher parts = LINE.matcher(line);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(line);
+        }
+        ApiKeys api =
+                Arrays.stream(ApiKeys.values())
+                        .filter(key -> key.name.equals(parts.group(2)))
+                        .findFirst()
+                        .orElseThrow();
+        short version = Short.parseShort(parts.group(3));
+        return new Question(
+                line,
+                parts.group(1) != null,
+                api,
+                version,
+                !parts.group(4).isEmpty(),
+                body(api, version, (ObjectNode) JSON.readTree(parts.group(5))));
+    }
+
+    /// The request that has these fields, and defaults otherwise.
+    private static Message body(ApiKeys api, short version, ObjectNode fields) {
+        String type = "org.apache.kafka.common.message." + api.name + "RequestData";
+        try {
+            Class<?> data = Class.forName(type);
+            Class<?> converter = Class.forName(type + "JsonConverter");
+            Object usual = data.getDeclaredConstructor().newInstance();
+            var all =
+                    (ObjectNode)
+                            converter
+                                    .getMethod("write", data, short.class)
+                                    .invoke(null, usual, version);
+            all.setAll(fields);
+            return (Message)
+                    converter
+                            .getMethod("read", JsonNode.class, short.class)
+                            .invoke(null, all, version);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(api + " " + version + " " + fields, e);
+        }
+    }
+
+    /// Asks, as a client at that address of the loopback interface.
+    public String answer(int port, InetAddress from) throws IOException {
+        try (var wire = new Wire(port, from)) {
+            wire.send(Wire.frame(api, version, body));
+            return switch (wire.receive(PATIENCE)) {
+                case Wire.Reply.Answer(ByteBuffer bytes) -> text(bytes);
+                case Wire.Reply.Closed _ -> "closed";
+                case Wire.Reply.Silence _ -> "silence";
+            };
+        }
+    }
+
+    private String text(ByteBuffer answer) {
+        new ResponseHeaderData(new ByteBufferAccessor(answer), api.responseHeaderVersion(version));
+        var response = AbstractResponse.parseResponse(api, new ByteBufferAccessor(answer), version);
+        return isBrief
+                ? response.errorCounts().keySet().stream().sorted().toList().toString()
+                : text(RequestConvertToJson.response(response, version));
+    }
+
+    private static String text(JsonNode node) {
+        return switch (node) {
+            case ArrayNode array -> {
+                List<String> elements = new ArrayList<>();
+                array.forEach(element -> elements.add(text(element)));
+                yield elements.stream().sorted().toList().toString();
+            }
+            case ObjectNode object -> {
+                var fields = new TreeMap<String, String>();
+                for (var field : object.properties()) {
+                    if (!CHANGING.contains(field.getKey())) {
+                        fields.put(field.getKey(), text(field.getValue()));
+                    }
+                }
+                yield fields.toString();
+            }
+            default -> node.asText();
+        };
+    }
+
+    @Override
+    public String toString() {
+        return line;
+    }
+}

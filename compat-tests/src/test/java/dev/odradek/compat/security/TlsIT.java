@@ -1,0 +1,289 @@
+package dev.odradek.compat.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.compat.harness.Certificates;
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.Requirement;
+import dev.odradek.compat.harness.RoundTrip;
+import dev.odradek.compat.harness.Shape;
+import dev.odradek.compat.harness.StockTool;
+import dev.odradek.compat.traffic.Topics;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.SslAuthenticationException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// TLS with stock clients and tools, with OpenSSL, and between nodes of both kinds. Everybody must
+/// show a certificate.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TlsIT {
+    private static final int RECORD_BYTES = 100_000;
+    private static final int RECORDS = 1_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Certificates certificates =
+            Certificates.make(Home.work().resolve("tls-certificates"), "node", "alice");
+    private final Certificates strangers =
+            Certificates.make(Home.work().resolve("tls-strangers"), "node", "mallory");
+    private final Node node = Node.create("tls", secured("CONTROLLER:SSL,PLAINTEXT:SSL"));
+
+    private Map<String, String> secured(String protocols) {
+        var settings = new TreeMap<>(certificates.settings("node"));
+        settings.put("listener.security.protocol.map", protocols);
+        settings.put("ssl.client.auth", "required");
+        return settings;
+    }
+
+    @BeforeAll
+    void start() {
+        node.format(Kind.underTest()).start(Kind.underTest());
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private Map<String, Object> client(Map<String, String> ssl) {
+        Map<String, Object> settings = new HashMap<>(ssl);
+        settings.put("bootstrap.servers", node.bootstrap());
+        settings.put("security.protocol", "SSL");
+        settings.put("default.api.timeout.ms", "20000");
+        settings.put("request.timeout.ms", "10000");
+        return settings;
+    }
+
+    @Test
+    void recordsComeBackAsTheyWere() throws Exception {
+        var partition = new TopicPartition("records", 0);
+        Map<String, Object> alice = client(certificates.settings("alice"));
+        alice.put("max.request.size", "2000000");
+        try (var producer =
+                new KafkaProducer<>(alice, new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int i = 0; i < RECORDS; i++) {
+                var _ = producer.send(new ProducerRecord<>(partition.topic(), 0, null, record(i)));
+            }
+            producer.flush();
+        }
+        int read = 0;
+        try (var consumer =
+                new KafkaConsumer<>(
+                        alice, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            while (read < RECORDS && System.nanoTime() < deadline) {
+                for (var record : consumer.poll(Duration.ofMillis(200))) {
+                    assertThat(record.value()).isEqualTo(record(read));
+                    read++;
+                    // Only a stall fails the test: this JVM decrypts slowly on a busy machine.
+                    deadline = System.nanoTime() + PATIENCE.toNanos();
+                }
+            }
+        }
+        assertThat(read).isEqualTo(RECORDS);
+    }
+
+    private static byte[] record(int number) {
+        byte[] value = new byte[RECORD_BYTES];
+        Arrays.fill(value, (byte) number);
+        return value;
+    }
+
+    @Test
+    void toolsTakeACommandConfig() throws IOException {
+        Map<String, String> alice = certificates.settings("alice");
+        alice.put("security.protocol", "SSL");
+        Path file =
+                Files.writeString(
+                        node.directory().resolve("alice.properties"),
+                        alice.entrySet().stream()
+                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .collect(Collectors.joining("\n")));
+        String[] options = {
+            "--bootstrap-server", node.bootstrap(), "--command-config", file.toString()
+        };
+
+        StockTool.run("topics", with(options, "--create", "--topic", "by-tool")).succeeded();
+
+        assertThat(StockTool.run("topics", with(options, "--list")).succeeded())
+                .contains("by-tool");
+        assertThat(
+                        StockTool.run("metadata-quorum", with(options, "describe", "--status"))
+                                .succeeded())
+                .contains("LeaderId:");
+    }
+
+    private static String[] with(String[] options, String... more) {
+        var all = Arrays.copyOf(options, options.length + more.length);
+        System.arraycopy(more, 0, all, options.length, more.length);
+        return all;
+    }
+
+    @Test
+    void whoIsNotTrustedIsTold() {
+        for (Map<String, String> ssl :
+                List.of(certificates.trust(), mixed(strangers.settings("mallory")))) {
+            assertThatThrownBy(() -> clusterId(ssl))
+                    .isInstanceOf(ExecutionException.class)
+                    .hasCauseInstanceOf(SslAuthenticationException.class);
+        }
+    }
+
+    /// A stranger who trusts the node.
+    private Map<String, String> mixed(Map<String, String> stranger) {
+        var settings = new TreeMap<>(stranger);
+        settings.putAll(certificates.trust());
+        return settings;
+    }
+
+    @Test
+    void aNodeThatIsNotTrustedIsLeft() {
+        var settings = new TreeMap<>(certificates.settings("alice"));
+        settings.putAll(strangers.trust());
+
+        assertThatThrownBy(() -> clusterId(settings))
+                .hasCauseInstanceOf(SslAuthenticationException.class);
+    }
+
+    private String clusterId(Map<String, String> ssl)
+            throws ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(client(ssl))) {
+            return admin.describeCluster().clusterId().get();
+        }
+    }
+
+    @Test
+    void openSslAgrees() {
+        for (String version : List.of("-tls1_2", "-tls1_3")) {
+            Child.Ended ended =
+                    Child.run(
+                            node.directory(),
+                            Map.of(),
+                            List.of(
+                                    "sh",
+                                    "-c",
+                                    "command -v openssl >/dev/null || exit 127; openssl s_client"
+                                            + " -connect \"$0\" -CAfile \"$1\" -cert \"$2\" -key"
+                                            + " \"$2\" -verify_return_error "
+                                            + version
+                                            + " </dev/null",
+                                    node.bootstrap(),
+                                    certificates.pem("node").toString(),
+                                    certificates.pem("alice").toString()));
+            if (ended.status() == 127) {
+                Requirement.missing("openssl", "apt-get install openssl");
+            }
+            assertThat(ended.out()).contains("Verify return code: 0 (ok)");
+            assertThat(ended.status()).isZero();
+        }
+    }
+
+    @Test
+    void nodesOfBothKindsReachEachOther() {
+        Map<String, String> settings = secured("CONTROLLER:SSL,BROKERS:SSL,PLAINTEXT:PLAINTEXT");
+        try (var cluster =
+                Cluster.create("tls-cluster", Shape.combined(3), settings)
+                        .of(Kind.underTest(), Kind.KAFKA, Kind.underTest())) {
+            cluster.format().start();
+            new Topics(cluster.bootstrap()).create("three", 3, Map.of());
+            RoundTrip.check(cluster.bootstrap(), "three", List.of("one"));
+            int leader = new Topics(cluster.bootstrap()).activeController();
+            cluster.member(leader).kill();
+            RoundTrip.check(cluster.bootstrap(), "three", List.of("one", "two"));
+        }
+    }
+
+    /// Kafka needs a call of AlterConfigs for this.
+    @Test
+    void aNewCertificateIsShownWithoutARestart() throws Exception {
+        Certificates own = Certificates.make(Home.work().resolve("tls-renewal"), "node");
+        var settings = new TreeMap<>(own.settings("node"));
+        // The node reaches itself there, and must trust what it shows.
+        settings.put("ssl.truststore.location", settings.get("ssl.keystore.location"));
+        settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SSL");
+        try (Node renewed = Node.create("tls-renewed", settings)) {
+            renewed.format(Kind.ODRADEK).start(Kind.ODRADEK);
+            assertThat(shownBy(renewed)).isEqualTo(own.certificate("node"));
+
+            own.issue("node");
+
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            while (!shownBy(renewed).equals(own.certificate("node"))) {
+                assertThat(System.nanoTime())
+                        .as("the old certificate is still shown%n%s", renewed.process().printed())
+                        .isLessThan(deadline);
+            }
+        }
+    }
+
+    private static Certificate shownBy(Node node) throws GeneralSecurityException, IOException {
+        var anybody =
+                new X509TrustManager() {
+                    @Override
+                    public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+                    @Override
+                    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+                    @Override
+                    public X509Certificate[] getAcceptedIssuers() {
+                        return new X509Certificate[0];
+                    }
+                };
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {anybody}, null);
+        try (var socket =
+                (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", node.port())) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
+    }
+
+    @Test
+    void aPlaintextNodeLoadsNothingOfTls() throws IOException {
+        try (Node plain = Node.create("tls-not", Map.of())) {
+            Path loaded = plain.directory().resolve("loaded.txt");
+            plain.environment("KAFKA_OPTS", "-Xlog:class+load:file=" + loaded);
+            plain.format(Kind.ODRADEK).start(Kind.ODRADEK);
+
+            assertThat(Files.readAllLines(loaded))
+                    .anyMatch(line -> line.contains("dev.odradek.broker.Main"))
+                    .noneMatch(line ->
+                            line.contains(" io.netty.handler.ssl.")
+                                    || line.contains(" sun.security.ssl.")
+                                    || line.contains(" dev.odradek.broker.security.tls."));
+        }
+    }
+}

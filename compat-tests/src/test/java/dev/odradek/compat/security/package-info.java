@@ -1,0 +1,5 @@
+/// TLS, SASL, delegation tokens and authorization.
+@NullMarked
+package dev.odradek.compat.security;
+
+import org.jspecify.annotations.NullMarked;

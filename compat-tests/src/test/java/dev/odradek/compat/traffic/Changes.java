@@ -1,0 +1,161 @@
+package dev.odradek.compat.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.jspecify.annotations.Nullable;
+
+/// A stock admin client that makes a topic and changes the setting of another every moment, lives
+/// on whatever becomes of the cluster, and remembers what it was told is done.
+///
+/// Threads: one of its own; what it remembers is guarded by this object's lock.
+public final class Changes implements AutoCloseable {
+    private static final String SETTING = "retention.ms";
+    private static final short REPLICAS = 2;
+    private static final int RETENTION_MS = 3_600_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final Admin admin;
+    private final long everyMs;
+    private final Map<String, String> settings = new HashMap<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Thread thread;
+    private volatile boolean stopping;
+
+    /// Something asked of the cluster.
+    private interface Change {
+        KafkaFuture<Void> ask();
+    }
+
+    private Changes(String bootstrap, Duration every) {
+        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this.everyMs = every.toMillis();
+        this.thread = Thread.ofPlatform().daemon().name("changes").start(this::run);
+    }
+
+    /// Starts to change things.
+    public static Changes start(String bootstrap, Duration every) {
+        return new Changes(bootstrap, every);
+    }
+
+    /// Changes nothing more, and checks that all that was done is there.
+    ///
+    /// @return how many topics were made
+    public int finish() {
+        stopping = true;
+        try {
+            if (!thread.join(PATIENCE)) {
+                throw new AssertionError("a change does not end");
+            }
+            Throwable failed = failure.get();
+            if (failed != null) {
+                throw new AssertionError("a change was refused", failed);
+            }
+            assertThat(found()).as("topics and their %s", SETTING).isEqualTo(settings());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        } catch (ExecutionException e) {
+            throw new AssertionError(e);
+        }
+        return settings().size();
+    }
+
+    private synchronized Map<String, String> settings() {
+        return Map.copyOf(settings);
+    }
+
+    private Map<String, String> found() throws InterruptedException, ExecutionException {
+        List<ConfigResource> asked =
+                admin.listTopics().names().get().stream()
+                        .filter(name -> name.startsWith("made-"))
+                        .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
+                        .toList();
+        return admin.describeConfigs(asked).all().get().entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                one -> one.getKey().name(),
+                                one -> one.getValue().get(SETTING).value()));
+    }
+
+    private void run() {
+        List<String> made = new ArrayList<>();
+        try {
+            while (!stopping) {
+                String topic = "made-" + made.size();
+                String first = Integer.toString(RETENTION_MS);
+                var asked =
+                        // A broker gets no new replicas while it is shutting down.
+                        new NewTopic(topic, Optional.of(1), Optional.of(REPLICAS))
+                                .configs(Map.of(SETTING, first));
+                untilDone(() -> admin.createTopics(List.of(asked)).all());
+                made.add(topic);
+                done(topic, first);
+                String other = made.get(made.size() / 2);
+                String next = Integer.toString(RETENTION_MS + made.size());
+                untilDone(() -> admin.incrementalAlterConfigs(setting(other, next)).all());
+                done(other, next);
+                Writers.pauseMs(everyMs);
+            }
+        } catch (ExecutionException | RuntimeException | AssertionError e) {
+            failure.set(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Map<ConfigResource, Collection<AlterConfigOp>> setting(
+            String topic, String value) {
+        return Map.of(
+                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                List.of(
+                        new AlterConfigOp(
+                                new ConfigEntry(SETTING, value), AlterConfigOp.OpType.SET)));
+    }
+
+    private synchronized void done(String topic, String value) {
+        settings.put(topic, value);
+    }
+
+    /// Asks again when the answer does not say whether it was done.
+    private static void untilDone(Change change) throws InterruptedException, ExecutionException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                change.ask().get();
+                return;
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof TopicExistsException) {
+                    return; // by an earlier try
+                }
+                if (!(e.getCause() instanceof RetriableException) || System.nanoTime() > deadline) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        thread.interrupt();
+        admin.close(Duration.ZERO);
+    }
+}

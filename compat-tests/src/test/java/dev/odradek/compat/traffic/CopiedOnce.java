@@ -1,0 +1,66 @@
+package dev.odradek.compat.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Node.Kind;
+import dev.odradek.compat.harness.NumberedTopic;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Function;
+
+/// An application that promises to copy a topic exactly once is held to it: it is killed in the
+/// middle of its work, and so is the broker.
+public final class CopiedOnce {
+    /// The topic that is copied, its records being those of a [NumberedTopic].
+    public static final String ORIGINAL = "original";
+
+    /// The partitions of the original, and of the copy.
+    public static final int PARTITIONS = 2;
+
+    private static final int RECORDS = 30_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private CopiedOnce() {}
+
+    /// @param node a new one, which this formats and starts
+    /// @param copy the topic to which the application writes
+    /// @param launch starts the application, whose process gets the name that is given
+    /// @throws AssertionError when a record is missing in the copy, there twice or out of order
+    public static void acrossKills(
+            Node node, Kind kind, String copy, Function<String, Child> launch) {
+        node.format(kind).start(kind);
+        var topics = new Topics(node.bootstrap());
+        var original = new NumberedTopic(node.bootstrap(), ORIGINAL, PARTITIONS, RECORDS);
+        var copied = original.copiedTo(copy);
+        topics.create(ORIGINAL, PARTITIONS, Map.of());
+        topics.create(copy, PARTITIONS, Map.of());
+
+        original.write(0, RECORDS / 3);
+        try (Child killed = launch.apply("killed")) {
+            awaitMore(topics, copy, 0, killed);
+        }
+        try (Child application = launch.apply("application")) {
+            long before = topics.end(copy, 0);
+            original.write(RECORDS / 3, RECORDS / 3);
+            awaitMore(topics, copy, before, application);
+            node.kill().start(kind);
+            original.write(RECORDS / 3 * 2, RECORDS / 3);
+            copied.checkCommitted();
+            application.terminate(PATIENCE);
+        }
+        copied.checkCommitted();
+    }
+
+    /// Waits until more is written to the copy, committed or not.
+    private static void awaitMore(Topics topics, String copy, long before, Child application) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (topics.end(copy, 0) <= before) {
+            assertThat(System.nanoTime())
+                    .withFailMessage(() -> "no copies are written\n" + application.printed())
+                    .isLessThan(deadline);
+            Writers.pauseMs(5);
+        }
+    }
+}

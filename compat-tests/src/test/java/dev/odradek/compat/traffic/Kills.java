@@ -1,0 +1,60 @@
+package dev.odradek.compat.traffic;
+
+import dev.odradek.compat.harness.Cluster;
+import dev.odradek.compat.harness.Member;
+import dev.odradek.compat.harness.Node.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/// `kill -9` of random nodes of a cluster under traffic, the kinds it is made of in turn.
+public final class Kills {
+    private static final int MORE_MS_MAX = 1_000;
+
+    private final Cluster cluster;
+    private final Traffic traffic;
+    private final Random random;
+    private final Map<Kind, Integer> done = new EnumMap<>(Kind.class);
+
+    public Kills(Cluster cluster, Traffic traffic, Random random) {
+        this.cluster = cluster;
+        this.traffic = traffic;
+        this.random = random;
+    }
+
+    /// Kills until each kind in the cluster was killed so often since the call, and the time is
+    /// over.
+    public void go(int ofEachKind, Duration atLeast) {
+        long end = System.nanoTime() + atLeast.toNanos();
+        for (int round = 0; round < ofEachKind || System.nanoTime() < end; round++) {
+            for (Kind kind : Kind.values()) {
+                once(kind);
+            }
+        }
+    }
+
+    /// One node of that kind, if there is any; returns when it is back and all are in sync.
+    private void once(Kind kind) {
+        List<Member> those = new ArrayList<>(cluster.members());
+        those.removeIf(member -> member.kind() != kind);
+        if (those.isEmpty()) {
+            return;
+        }
+        Member member = those.get(random.nextInt(those.size()));
+        traffic.pause(random.nextInt(MORE_MS_MAX));
+        Harm.KILLED.inflict(member, traffic);
+        done.merge(kind, 1, Integer::sum);
+        traffic.awaitInSync();
+        traffic.leadByPreference();
+        traffic.check("after a kill of " + member);
+    }
+
+    /// How many of each kind.
+    @Override
+    public String toString() {
+        return done.toString();
+    }
+}
