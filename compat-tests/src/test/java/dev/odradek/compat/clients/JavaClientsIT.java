@@ -1,5 +1,6 @@
 package dev.odradek.compat.clients;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -48,7 +49,8 @@ class JavaClientsIT {
                             codec,
                             (_, at) -> consume(release, node, codec, at, RECORDS - read(at))));
 
-            CODECS.forEach(codec -> assertThat(read(next.get(codec))).as(codec).isEqualTo(RECORDS));
+            CODECS.forEach(codec ->
+                    assertThat(read(requireNonNull(next.get(codec)))).as(codec).isEqualTo(RECORDS));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.compat.cold;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.abuse.Latencies;
@@ -75,13 +76,13 @@ class ColdReaderIT {
             for (Node.Kind kind : Node.Kind.values()) {
                 String name = "cold-" + kind.name().toLowerCase(Locale.ROOT);
                 nodes.put(kind, Node.create(name, Map.of()));
-                fill(nodes.get(kind), kind);
+                fill(requireNonNull(nodes.get(kind)), kind);
                 rounds.put(kind, new ArrayList<>());
             }
             for (int number = 1; number <= ROUNDS; number++) {
                 for (Node.Kind kind : Node.Kind.values()) {
-                    Round round = round(nodes.get(kind), kind);
-                    rounds.get(kind).add(round);
+                    Round round = round(requireNonNull(nodes.get(kind)), kind);
+                    requireNonNull(rounds.get(kind)).add(round);
                     System.out.printf(
                             Locale.ROOT,
                             "round %d %-8s alone %s | beside the reader %s | %s, %.0f MiB from the"
@@ -101,6 +102,7 @@ class ColdReaderIT {
             nodes.values().forEach(Node::close);
         }
         for (Node.Kind kind : Node.Kind.values()) {
+            List<Round> measured = requireNonNull(rounds.get(kind));
             System.out.printf(
                     Locale.ROOT,
                     "cold reader of %d MiB beside %d producers, %d records/s of %d bytes,"
@@ -113,14 +115,15 @@ class ColdReaderIT {
                     DISK.isEmpty() ? "disk as it is" : "disk at " + DISK_MIB + " MiB/s",
                     kind,
                     ROUNDS,
-                    median(rounds.get(kind), Round::alone, 0.99),
-                    median(rounds.get(kind), Round::beside, 0.99),
-                    median(rounds.get(kind), Round::alone, 1),
-                    median(rounds.get(kind), Round::beside, 1));
+                    median(measured, Round::alone, 0.99),
+                    median(measured, Round::beside, 0.99),
+                    median(measured, Round::alone, 1),
+                    median(measured, Round::beside, 1));
         }
-        assertThat(median(rounds.get(Node.Kind.ODRADEK), Round::beside, 0.99))
+        assertThat(median(requireNonNull(rounds.get(Node.Kind.ODRADEK)), Round::beside, 0.99))
                 .as("p99 beside the reader, against Apache Kafka's")
-                .isLessThan(median(rounds.get(Node.Kind.KAFKA), Round::beside, 0.99));
+                .isLessThan(
+                        median(requireNonNull(rounds.get(Node.Kind.KAFKA)), Round::beside, 0.99));
     }
 
     private static double median(
@@ -184,7 +187,7 @@ class ColdReaderIT {
             double cpuBefore = cpuSeconds(vitals);
             long readBefore = readBytes(vitals);
             String read;
-            var waits = new DiskWaits(server.pid(), NETWORK_THREADS.get(kind));
+            var waits = new DiskWaits(server.pid(), requireNonNull(NETWORK_THREADS.get(kind)));
             try (waits;
                     Child reader =
                             ColdReader.start(node.directory(), node.bootstrap(), "backlog")) {

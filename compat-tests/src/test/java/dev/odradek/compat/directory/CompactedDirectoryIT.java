@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Folders;
@@ -72,7 +73,8 @@ class CompactedDirectoryIT {
     private static void dumpAll(Node node) {
         List<Path> files =
                 Folders.walk(node.dataDirectory()).stream()
-                        .filter(file -> file.getParent().toString().contains("compacted-"))
+                        .filter(file ->
+                                requireNonNull(file.getParent()).toString().contains("compacted-"))
                         .toList();
         List<Path> segments = named(files, ".log");
         assertThat(segments).isNotEmpty();

@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -197,7 +198,11 @@ class CompactionIT {
                         String.format(
                                 Locale.ROOT, "cp -a '%s' '%s' && sync -f '%s'", from, to, to));
         try (Child child =
-                Child.start(to.toAbsolutePath().getParent(), "copy", Map.of(), command)) {
+                Child.start(
+                        requireNonNull(to.toAbsolutePath().getParent()),
+                        "copy",
+                        Map.of(),
+                        command)) {
             assertThat(child.awaitExit(START)).as(child.printed()).isZero();
         }
     }

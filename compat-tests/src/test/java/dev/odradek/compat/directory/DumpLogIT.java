@@ -1,5 +1,6 @@
 package dev.odradek.compat.directory;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Folders;
@@ -56,7 +57,7 @@ class DumpLogIT {
         assertThat(segments).hasSizeGreaterThan(5 * 2 * 2);
         var transactions = new StringBuilder();
         for (Path segment : segments) {
-            String log = segment.getParent().getFileName().toString();
+            String log = requireNonNull(segment.getParent()).getFileName().toString();
             if (log.startsWith("__cluster_metadata")) {
                 dump(List.of(segment), "--cluster-metadata-decoder");
             } else if (log.startsWith("__consumer_offsets")) {
@@ -83,7 +84,7 @@ class DumpLogIT {
     private static List<Path> named(List<Path> files, String suffix) {
         return files.stream()
                 .filter(file -> file.toString().endsWith(suffix))
-                .filter(file -> !file.getParent().toString().endsWith("-delete"))
+                .filter(file -> !requireNonNull(file.getParent()).toString().endsWith("-delete"))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.compat.disk;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Folders;
@@ -174,13 +175,10 @@ class MovedLogIT {
                         .succeeded();
         assertThat(begun).contains("Successfully started moving log directory");
         var replica = new TopicPartitionReplica(MOVED.topic(), MOVED.partition(), NODE);
-        assertThat(
-                        answer(admin.describeReplicaLogDirs(List.of(replica)).all())
-                                .get(replica)
-                                .getFutureReplicaLogDir())
+        var described = answer(admin.describeReplicaLogDirs(List.of(replica)).all());
+        assertThat(requireNonNull(described.get(replica)).getFutureReplicaLogDir())
                 .isEqualTo(to.toString());
-        ReplicaInfo future = future(admin, to);
-        assertThat(future).isNotNull();
+        ReplicaInfo future = requireNonNull(future(admin, to), "the future replica");
         assertThat(future.offsetLag()).isPositive();
         assertThat(verify(node, plan)).contains("still in progress");
         await("the end of the move", () -> verify(node, plan).contains("completed successfully"));
@@ -201,12 +199,10 @@ class MovedLogIT {
     }
 
     private static @Nullable ReplicaInfo future(Admin admin, Path directory) {
+        var brokers = answer(admin.describeLogDirs(List.of(NODE)).allDescriptions());
+        var directories = requireNonNull(brokers.get(NODE));
         ReplicaInfo found =
-                answer(admin.describeLogDirs(List.of(NODE)).allDescriptions())
-                        .get(NODE)
-                        .get(directory.toString())
-                        .replicaInfos()
-                        .get(MOVED);
+                requireNonNull(directories.get(directory.toString())).replicaInfos().get(MOVED);
         return found != null && found.isFuture() ? found : null;
     }
 
@@ -249,8 +245,8 @@ class MovedLogIT {
                         "a part of the copy",
                         () -> future(admin, to) instanceof ReplicaInfo found && found.size() > 0);
                 node.stop().start(ends);
-                ReplicaInfo found = future(admin, to);
-                assertThat(found).as("the copy, as %s sees it", ends).isNotNull();
+                ReplicaInfo found =
+                        requireNonNull(future(admin, to), "the future replica on " + ends);
                 assertThat(found.size()).isPositive();
                 throttle(admin, "1000000000");
                 // Apache Kafka has both for a moment.
@@ -296,9 +292,7 @@ class MovedLogIT {
     }
 
     private Path place(TopicPartition partition) {
-        Path place = placeOrNull(partition);
-        assertThat(place).isNotNull();
-        return place;
+        return requireNonNull(placeOrNull(partition), "the directory of " + partition);
     }
 
     private @Nullable Path placeOrNull(TopicPartition partition) {

@@ -1,5 +1,6 @@
 package dev.odradek.compat.frameworks;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -96,11 +97,8 @@ class StreamsIT {
     private static Collection<StreamsGroupMemberDescription> members(Admin admin)
             throws ExecutionException, InterruptedException {
         try {
-            return admin.describeStreamsGroups(List.of(COPY))
-                    .describedGroups()
-                    .get(COPY)
-                    .get()
-                    .members();
+            var groups = admin.describeStreamsGroups(List.of(COPY)).describedGroups();
+            return requireNonNull(groups.get(COPY)).get().members();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof GroupIdNotFoundException) {
                 return List.of();

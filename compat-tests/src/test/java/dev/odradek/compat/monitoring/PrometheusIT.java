@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What a node says over HTTP, and to whom.
@@ -103,7 +104,7 @@ class PrometheusIT {
         }
     }
 
-    private HttpResponse<String> get(String path, SaslLogin login) throws Exception {
+    private HttpResponse<String> get(String path, @Nullable SaslLogin login) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
         if (login != null) {
             byte[] both = (login.user() + ":" + login.password()).getBytes(StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package dev.odradek.compat.scale;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.disk.Ext4Image;
@@ -180,7 +181,9 @@ class ManyPartitionsIT {
             long end =
                     await(admin.listOffsets(Map.of(id, OffsetSpec.latest())).partitionResult(id))
                             .offset();
-            assertThat(end).isEqualTo(counts.get(last) + (PARTITIONS <= WRITTEN_MAX ? 1 : 0));
+            assertThat(end)
+                    .isEqualTo(
+                            requireNonNull(counts.get(last)) + (PARTITIONS <= WRITTEN_MAX ? 1 : 0));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.compat.security;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -139,7 +140,7 @@ class GssapiIT {
         task.put("count", "1");
         task.put("partitions", "1");
         task.put("max.block.ms", "20000");
-        return ClientRelease.CURRENT.run("Produce", task).get("acknowledged");
+        return requireNonNull(ClientRelease.CURRENT.run("Produce", task).get("acknowledged"));
     }
 
     @Test

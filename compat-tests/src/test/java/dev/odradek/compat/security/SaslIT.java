@@ -1,5 +1,6 @@
 package dev.odradek.compat.security;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -110,7 +111,7 @@ class SaslIT {
         task.put("count", "1");
         task.put("partitions", "1");
         task.put("max.block.ms", "20000");
-        return release.run("Produce", task).get("acknowledged");
+        return requireNonNull(release.run("Produce", task).get("acknowledged"));
     }
 
     /// Before release 2.6.1 librdkafka does not repeat the nonce of SCRAM as it should, and Apache

@@ -1,5 +1,6 @@
 package dev.odradek.compat.settings;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -288,7 +289,8 @@ class SettingsAtRunTimeIT {
     private static boolean describes(String setting, String value) {
         var broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
         ConfigEntry entry =
-                get(admin.describeConfigs(List.of(broker)).values().get(broker)).get(setting);
+                get(requireNonNull(admin.describeConfigs(List.of(broker)).values().get(broker)))
+                        .get(setting);
         return entry != null && value.equals(entry.value());
     }
 }
