@@ -12,7 +12,6 @@ import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.ShareCoordinator;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.fetch.FetchRights;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.metadata.ImageTopics;
 import dev.odradek.broker.metadata.MetadataCache;
@@ -74,7 +73,6 @@ import dev.odradek.metadata.Feature;
 import dev.odradek.wire.message.Apis;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The requests that only brokers answer, one handler each. What the node serves, advertises and
 /// counts is derived from this list and those that [Server] adds.
@@ -103,7 +101,7 @@ final class BrokerHandlers {
             TransactionVerifier verifier,
             MarkerAppender markers,
             NodeClientMetrics clientMetrics,
-            @Nullable Authorization authorization) {
+            Authorization authorization) {
         var leaders = new CurrentLeaders(cluster, lookup);
         var topicNames = new ImageTopics(cluster);
         BooleanSupplier hasConsumerGroups =
@@ -115,29 +113,16 @@ final class BrokerHandlers {
         int pageMax = config.get(NetworkSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT);
         return List.of(
                 new ProduceHandler(lookup, appender, leaders, verifier),
-                new FetchHandler(
-                        fetches,
-                        leaders,
-                        authorization == null
-                                ? (_, _) -> FetchRights.ALL
-                                : authorization::fetchRights),
+                new FetchHandler(fetches, leaders, authorization.fetchRights(Apis.FETCH)),
                 new ShareFetchHandler(
                         shareFetches,
                         leaders,
-                        authorization == null
-                                ? (_, _) -> FetchRights.ALL
-                                : (context, request) ->
-                                        authorization.fetchRights(
-                                                Apis.SHARE_FETCH, context, request),
+                        authorization.fetchRights(Apis.SHARE_FETCH),
                         hasShareGroups),
                 new ShareAcknowledgeHandler(
                         shareFetches,
                         leaders,
-                        authorization == null
-                                ? (_, _) -> FetchRights.ALL
-                                : (context, request) ->
-                                        authorization.fetchRights(
-                                                Apis.SHARE_ACKNOWLEDGE, context, request),
+                        authorization.fetchRights(Apis.SHARE_ACKNOWLEDGE),
                         hasShareGroups),
                 new ListOffsetsHandler(lookup, directoryPools),
                 new MetadataHandler(cluster, clusterId, topics),

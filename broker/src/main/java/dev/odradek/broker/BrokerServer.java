@@ -236,17 +236,13 @@ final class BrokerServer {
                                 id ->
                                         ConsumerGroupConfig.ofShareGroup(
                                                 live.current(), ownConfig(id)),
-                                authorization == null
-                                        ? (_, topics) -> topics
-                                        : authorization::describable,
+                                authorization::describable,
                                 shareStates,
                                 id -> StreamsGroupConfig.of(live.current(), ownConfig(id)),
                                 new InternalTopicCreation(
                                         groupWorkers,
                                         environment.clock(),
-                                        authorization == null
-                                                ? (_, topics) -> topics
-                                                : authorization::creatable,
+                                        authorization::creatable,
                                         controller::createTopics,
                                         config.get(NodeSettings.REQUEST_TIMEOUT_MS))),
                         assignors,

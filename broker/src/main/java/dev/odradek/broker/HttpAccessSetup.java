@@ -49,7 +49,7 @@ record HttpAccessSetup(SharedParts shared, NodeLogins logins, NodePrincipals pri
                         shared.lifecycleQueue()),
                 authorization,
                 NodeTls.httpListener(config) != null,
-                () -> authorization == null && hasAnonymousConsole(listeners));
+                () -> !authorization.isEnabled() && hasAnonymousConsole(listeners));
     }
 
     /// A proxy that leaves no trace cannot be told from a local browser. So by default the console

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Who decides what clients may do: nobody, the cluster's access control list, or a class of the
 /// user's. Of that each role of the node has an object, as in Kafka, and a listener opens when the
@@ -53,7 +52,7 @@ final class NodeAuthorizer implements AutoCloseable {
     /// heartbeats at the controller's.
     private final Map<ListenerRole, WorkerPool> workers = new EnumMap<>(ListenerRole.class);
 
-    private final @Nullable Authorization authorization;
+    private final Authorization authorization;
 
     /// @throws InvalidSettingException when a class of the user's cannot be used
     NodeAuthorizer(
@@ -73,9 +72,9 @@ final class NodeAuthorizer implements AutoCloseable {
             var authorizer = new StandardAuthorizer(standard);
             metadata.publisher().subscribe(authorizer::onImage);
             this.authorization =
-                    new Authorization(authorizer, metadata.cluster()::image, createsTopics);
+                    Authorization.standard(authorizer, metadata.cluster()::image, createsTopics);
         } else if (config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty()) {
-            this.authorization = null;
+            this.authorization = Authorization.NONE;
         } else {
             for (ListenerRole role : roles(config)) {
                 PluggedAuthorizer own = environment.plugins().authorizer(config, role);
@@ -87,7 +86,7 @@ final class NodeAuthorizer implements AutoCloseable {
                 workers.put(role, environment.tasks().pool(name, threads));
             }
             this.authorization =
-                    new Authorization(
+                    Authorization.custom(
                             this::pluggedAt, workers, metadata.cluster()::image, createsTopics);
         }
     }
@@ -111,14 +110,13 @@ final class NodeAuthorizer implements AutoCloseable {
         return own;
     }
 
-    /// Null where everybody may do everything.
-    @Nullable Authorization authorization() {
+    Authorization authorization() {
         return authorization;
     }
 
     /// The controller within this process, as brokers and their clients reach it.
     ControllerChannel guard(ControllerChannel controller) {
-        if (authorization == null) {
+        if (!authorization.isEnabled()) {
             return controller;
         }
         PluggedAuthorizer own = plugged.get(ListenerRole.CONTROLLER);
@@ -132,15 +130,14 @@ final class NodeAuthorizer implements AutoCloseable {
 
     /// What answers questions about the rules, as far as that is not the controller's.
     List<RequestHandler<?, ?>> handlers() {
-        Authorization asked = authorization;
-        if (asked == null) {
+        if (!authorization.isEnabled()) {
             return AclsDisabledHandler.all();
         }
         return List.of(
                 plugged.isEmpty()
                         ? new DescribeAclsHandler(metadata.cluster()::image)
                         : new DescribeAclsHandler((role, request, reply) ->
-                                asked.run(
+                                authorization.run(
                                         role,
                                         () -> reply.send(pluggedAt(role).describe(request)))));
     }

@@ -197,7 +197,7 @@ final class NodeConsole implements AutoCloseable {
                 access,
                 () -> isStarted && serves.getAsBoolean(),
                 this::storageHealth,
-                () -> wasStarted || access.authorization() == null ? metrics : null,
+                () -> wasStarted || !access.authorization().isEnabled() ? metrics : null,
                 () -> wasStarted ? pages(access) : null,
                 pool,
                 shared.lifecycleQueue(),

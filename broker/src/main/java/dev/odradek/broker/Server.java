@@ -48,7 +48,6 @@ import dev.odradek.broker.request.DescribeConfigsHandler;
 import dev.odradek.broker.request.DescribeUserScramCredentialsHandler;
 import dev.odradek.broker.request.IncrementalAlterConfigsHandler;
 import dev.odradek.broker.request.LateLoginHandler;
-import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.quota.ClientQuotas;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.groups.sharestate.ShareStates;
@@ -327,8 +326,7 @@ final class Server {
         handlers.add(
                 new ApiVersionsHandler(
                         handlers, () -> features.view(cluster.image(), quorum::kraftVersion)));
-        Authorization authorization = authorizer.authorization();
-        return authorization == null ? handlers : authorization.before(handlers);
+        return authorizer.authorization().guard(handlers);
     }
 
     /// Joins the cluster and serves. Completes when clients are served, and for a controller alone

@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// The access rules of the HTTP port. Metrics are for clients that may describe the cluster through
 /// the Kafka protocol, with the same credentials.
 ///
-/// @param authorization null without an authorizer
 /// @param requiresTls whether HTTPS is configured, so that plain HTTP serves health checks only
 /// @param hasAnonymousConsole whether a browser on this machine needs no login
 public record Access(
         HttpAuthenticator authenticator,
-        @Nullable Authorization authorization,
+        Authorization authorization,
         boolean requiresTls,
         BooleanSupplier hasAnonymousConsole) {
     private static final String BASIC = "basic ";
@@ -61,7 +60,7 @@ public record Access(
     ///
     /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException if the authorizer fails
     Verdict check(Request request) {
-        if (authorization == null && authenticator.anonymous(request) != null) {
+        if (!authorization.isEnabled() && authenticator.anonymous(request) != null) {
             return Verdict.ALLOWED;
         }
         String header = request.header("authorization");
@@ -73,16 +72,15 @@ public record Access(
         if (header != null) {
             return Verdict.UNKNOWN;
         }
-        ConnectionState anonymous = authorization == null ? null : authenticator.anonymous(request);
+        ConnectionState anonymous =
+                authorization.isEnabled() ? authenticator.anonymous(request) : null;
         return anonymous != null && mayDescribeCluster(anonymous)
                 ? Verdict.ALLOWED
                 : Verdict.NAMELESS;
     }
 
     private boolean mayDescribeCluster(ConnectionState client) {
-        return authorization == null
-                || authorization.letsDescribeCluster(
-                        new RequestContext((short) 0, 0, "", 0, client));
+        return authorization.allowsDescribeCluster(new RequestContext((short) 0, 0, "", 0, client));
     }
 
     private @Nullable ConnectionState byBasic(Request request, String header) {

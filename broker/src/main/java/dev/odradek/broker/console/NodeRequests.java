@@ -10,7 +10,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.peer.Purposes;
-import dev.odradek.broker.security.acl.CheckedRequest;
+import dev.odradek.broker.security.acl.AuthorizationResult;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
@@ -200,8 +200,8 @@ final class NodeRequests {
                             ErrorCode.BROKER_NOT_AVAILABLE,
                             "Broker " + broker + ", which knows this, is not there"));
         }
-        CheckedRequest<Q, R> checked = rights.check(visitor, api, request);
-        R refusal = checked == null ? null : checked.refusal();
+        AuthorizationResult<R> checked = rights.check(visitor, api, request);
+        R refusal = checked.refusal();
         if (refusal != null) {
             return CompletableFuture.completedFuture(() -> refusal);
         }

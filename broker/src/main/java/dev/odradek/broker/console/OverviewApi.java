@@ -83,7 +83,9 @@ final class OverviewApi {
                                                 || rights.mayOnCluster(visitor, CREATE))
                                 .with("alterCluster", rights.mayOnCluster(visitor, ALTER))
                                 .with("describeCluster", describesCluster)
-                                .with("seeAcls", describesCluster && rights.authorization() != null)
+                                .with(
+                                        "seeAcls",
+                                        describesCluster && rights.authorization().isEnabled())
                                 .with("seeUsers", describesCluster)
                                 .with("seeMoves", describesCluster)
                                 .with("seeQuorum", describesCluster)

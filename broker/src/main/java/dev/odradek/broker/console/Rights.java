@@ -2,14 +2,13 @@ package dev.odradek.broker.console;
 
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.acl.AuthorizationResult;
 import dev.odradek.broker.security.acl.Authorizer;
-import dev.odradek.broker.security.acl.CheckedRequest;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,26 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// What visitors may do, as the node's authorizer says.
 ///
 /// Threads: any but event loops, as the authorizer may block.
-///
-/// @param authorization null where everybody may do everything
-record Rights(@Nullable Authorization authorization) {
+record Rights(Authorization authorization) {
     boolean may(Visitor visitor, AclOperation operation, ResourceType resource, String name) {
-        return authorization == null
-                || ask(
-                                visitor,
-                                authorization,
-                                () ->
-                                        authorization.allows(
-                                                visitor.context(0),
-                                                operation,
-                                                resource,
-                                                List.of(name)))
-                        .getFirst();
+        return ask(
+                visitor, () -> authorization.allows(visitor.context(0), operation, resource, name));
     }
 
     boolean mayOnCluster(Visitor visitor, AclOperation operation) {
@@ -45,16 +32,13 @@ record Rights(@Nullable Authorization authorization) {
 
     /// Another number than before when rights may have changed.
     long changes(Visitor visitor) {
-        return authorization == null ? 0 : authorization.changes(visitor.context(0));
+        return authorization.changes(visitor.connection().role());
     }
 
     /// Whether there can be such a resource to which the visitor may do this.
     boolean maySome(Visitor visitor, AclOperation operation, ResourceType resource) {
-        return authorization == null
-                || ask(
-                        visitor,
-                        authorization,
-                        () -> authorization.allowsSome(visitor.context(0), operation, resource));
+        return ask(
+                visitor, () -> authorization.allowsSome(visitor.context(0), operation, resource));
     }
 
     /// Those of a list to whose resources the visitor may do this.
@@ -64,26 +48,13 @@ record Rights(@Nullable Authorization authorization) {
             ResourceType resource,
             List<T> all,
             Function<T, String> name) {
-        if (authorization == null) {
-            return all;
-        }
-        List<String> names = all.stream().map(name).toList();
-        List<Boolean> answers =
-                ask(
-                        visitor,
-                        authorization,
-                        () -> authorization.allows(visitor.context(0), operation, resource, names));
-        var allowed = new ArrayList<T>();
-        for (int i = 0; i < answers.size(); i++) {
-            if (answers.get(i)) {
-                allowed.add(all.get(i));
-            }
-        }
-        return allowed;
+        return ask(
+                visitor,
+                () -> authorization.filter(visitor.context(0), operation, resource, all, name));
     }
 
     /// Has something asked where the authorizer may block, and waits for the answer.
-    private static <T> T ask(Visitor visitor, Authorization authorization, Supplier<T> question) {
+    private <T> T ask(Visitor visitor, Supplier<T> question) {
         var answer = new CompletableFuture<T>();
         authorization.run(
                 visitor.connection().role(),
@@ -108,29 +79,22 @@ record Rights(@Nullable Authorization authorization) {
         }
     }
 
-    /// Checks a request that another broker is to answer in the name of this one; null where
-    /// everybody may do everything.
-    <Q extends Message, R extends Message> @Nullable CheckedRequest<Q, R> check(
+    /// Checks a request that this broker sends to another one under its own principal.
+    <Q extends Message, R extends Message> AuthorizationResult<R> check(
             Visitor visitor, Api<Q, R> api, Q request) {
-        return authorization == null
-                ? null
-                : ask(
-                        visitor,
-                        authorization,
-                        () ->
-                                authorization.check(
-                                        ListenerRole.BROKER,
-                                        api,
-                                        visitor.context(api.highestStableVersion()),
-                                        request));
+        return ask(
+                visitor,
+                () ->
+                        authorization.check(
+                                ListenerRole.BROKER,
+                                api,
+                                visitor.context(api.highestStableVersion()),
+                                request));
     }
 
     /// Takes out of the answer to such a request what the visitor may not see.
-    <Q extends Message, R extends Message> R complete(
-            Visitor visitor, @Nullable CheckedRequest<Q, R> checked, R response) {
-        return checked == null || authorization == null || checked.isWhole()
-                ? response
-                : ask(visitor, authorization, () -> checked.complete(response));
+    <R extends Message> R complete(Visitor visitor, AuthorizationResult<R> checked, R response) {
+        return checked.isWhole() ? response : ask(visitor, () -> checked.complete(response));
     }
 
     /// @throws Refusal when the visitor may not

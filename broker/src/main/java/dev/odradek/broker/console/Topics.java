@@ -44,9 +44,9 @@ final class Topics {
 
     /// By name.
     List<TopicImage> all(Visitor visitor, ClusterImage image, Predicate<TopicImage> isWanted) {
-        return (rights.authorization() == null
-                        ? image.topics().byName().values().stream()
-                        : seen(visitor, image.topics()).list().stream())
+        return (rights.authorization().isEnabled()
+                        ? seen(visitor, image.topics()).list().stream()
+                        : image.topics().byName().values().stream())
                 .filter(isWanted)
                 .toList();
     }

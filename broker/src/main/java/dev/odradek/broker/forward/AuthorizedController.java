@@ -3,8 +3,8 @@ package dev.odradek.broker.forward;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.acl.AuthorizationResult;
 import dev.odradek.broker.security.acl.Authorizer;
-import dev.odradek.broker.security.acl.CheckedRequest;
 import dev.odradek.controller.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -39,7 +39,7 @@ public record AuthorizedController(ControllerChannel controller, Authorization a
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
         // Another controller may have to be asked the whole request, so that it must stay whole.
         Q asked = copy(api, request, origin.apiVersion());
-        CheckedRequest<Q, R> checked =
+        AuthorizationResult<R> checked =
                 authorization.check(ListenerRole.CONTROLLER, api, origin, asked);
         R refusal = checked.refusal();
         if (refusal == null) {
@@ -63,7 +63,7 @@ public record AuthorizedController(ControllerChannel controller, Authorization a
     private static <Q extends Message, R extends Message> R complete(
             Api<Q, R> api,
             Q asked,
-            CheckedRequest<Q, R> checked,
+            AuthorizationResult<R> checked,
             R response,
             RequestContext origin) {
         try {

@@ -5,6 +5,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.HttpMeters;
 import dev.odradek.broker.net.HttpPages;
+import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.wire.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ final class TestAccess {
                         new HttpMeters(clock),
                         clock,
                         loop);
-        return new Access(authenticator, null, false, () -> allowsAnonymous);
+        return new Access(authenticator, Authorization.NONE, false, () -> allowsAnonymous);
     }
 
     static HttpPages.Transport from(InetAddress peer) {

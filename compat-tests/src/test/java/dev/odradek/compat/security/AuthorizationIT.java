@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,6 +102,19 @@ class AuthorizationIT {
 
         assertThat(ours).hasSameSizeAs(kafkas);
         assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void nodeWithoutAuthorizerLoadsNoRulesAndWrapsNoHandler() throws IOException {
+        try (Node node = Node.create("authorization-none", Map.of())) {
+            Path loaded = node.directory().resolve("loaded.txt");
+            node.environment("KAFKA_OPTS", "-Xlog:class+load:file=" + loaded);
+            node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
+
+            assertThat(Files.readString(loaded))
+                    .contains(".security.acl.NoAuthorization ")
+                    .doesNotContainPattern("\\.security\\.acl\\.(\\w*Rule|AuthorizedHandler)");
+        }
     }
 
     /// The broker creates the internal topics of a streams group, with the rights of its members.

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /// An authorizer that may block is asked elsewhere, before the handler runs and where its answer
 /// needs completion.
 record AuthorizedHandler<Q extends Message, R extends Message>(
-        RequestHandler<Q, R> handler, Authorization authorization) implements HandlerBefore<Q, R> {
+        RequestHandler<Q, R> handler, EnforcedAuthorization authorization)
+        implements HandlerBefore<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(AuthorizedHandler.class);
 
     @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <Q> the request
 /// @param <R> the response
-public final class CheckedRequest<Q extends Message, R extends Message> {
+final class CheckedRequest<Q extends Message, R extends Message> implements AuthorizationResult<R> {
     private final Api<Q, R> api;
     private final short version;
     private final Q message;
@@ -75,18 +75,17 @@ public final class CheckedRequest<Q extends Message, R extends Message> {
                 && may(instead, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME, Purpose.FILTER);
     }
 
-    /// Why the handler is not asked; null when it is.
+    @Override
     public @Nullable R refusal() {
         return refusal;
     }
 
-    /// Whether the response of the handler is the whole answer.
+    @Override
     public boolean isWhole() {
         return additions.isEmpty();
     }
 
-    /// Adds to the handler's response what it was not asked, and takes away what the client may not
-    /// see.
+    @Override
     public R complete(R response) {
         additions.forEach(addition -> addition.accept(response));
         return response;

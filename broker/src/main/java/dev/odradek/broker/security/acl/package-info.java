@@ -1,5 +1,6 @@
-/// Who may do what. `Rules` is the table of what each API asks for; handlers stand behind it and
-/// know nothing of it. Without an authorizer nothing of this is on the way of a request.
+/// Authorization. `Rules` is the table of the permissions that each API requires. `Authorization`
+/// applies it before the handlers, which do not know of it. A node without an authorizer uses
+/// `Authorization.NONE`, which adds nothing to the path of a request.
 ///
 /// Files: none.
 ///
