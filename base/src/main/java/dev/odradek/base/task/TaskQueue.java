@@ -5,7 +5,7 @@ import dev.odradek.base.check.Invariant;
 /// A single-writer queue: its tasks and timers run one after another, in the order they were taken
 /// in, and are the only ones that touch what the queue owns. Event loops are queues of this kind,
 /// too.
-public interface TaskQueue extends AutoCloseable {
+public interface TaskQueue extends TaskExecutor, AutoCloseable {
     String name();
 
     /// Takes a task in, from any thread.
@@ -16,6 +16,7 @@ public interface TaskQueue extends AutoCloseable {
     /// Takes in a task that must not be refused: the answer to something the owner itself began.
     ///
     /// @throws QueueClosedException when the queue is closed
+    @Override
     void execute(Runnable task);
 
     /// Runs `task` on this queue after `delayMs`, at least 0; from any thread. After the queue is

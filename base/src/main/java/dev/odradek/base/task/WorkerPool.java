@@ -3,7 +3,7 @@ package dev.odradek.base.task;
 import java.util.function.BooleanSupplier;
 
 /// Named threads for work that blocks: cold reads, recovery, cleaning, fsync, deletion.
-public interface WorkerPool extends AutoCloseable {
+public interface WorkerPool extends TaskExecutor, AutoCloseable {
     /// How long a pool that closes waits for others than this node, in milliseconds.
     long OTHERS_MS_MAX = 5_000;
 
@@ -12,6 +12,7 @@ public interface WorkerPool extends AutoCloseable {
     /// Runs `task` on one of the pool's threads, in no particular order.
     ///
     /// @throws QueueClosedException when the pool is closed
+    @Override
     void execute(Runnable task);
 
     /// Runs `task` on one of the pool's threads and waits for it, but not for ever. A pool without

@@ -1,0 +1,7 @@
+/// Bounded in-memory caches that behave the same in every run of a simulation.
+///
+/// Threads: any.
+@NullMarked
+package dev.odradek.base.cache;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/// Logging for events that can repeat without bound: rate limits, and reports of bugs.
+///
+/// Threads: any.
+@NullMarked
+package dev.odradek.base.logging;
+
+import org.jspecify.annotations.NullMarked;
