@@ -46,7 +46,8 @@ public final class RateLimitedLog {
         return new RateLimitedLog(log, new IntervalLimit(clock, messages, intervalMs, KEYS_MAX));
     }
 
-    /// Logs only the first message of each key. Remembers all keys, so their number must be bounded.
+    /// Logs only the first message of each key. Remembers all keys, so their number must be
+    /// bounded.
     public static RateLimitedLog once(Logger log) {
         return new RateLimitedLog(
                 log, new IntervalLimit(Clock.system(), 1, Long.MAX_VALUE, Integer.MAX_VALUE));

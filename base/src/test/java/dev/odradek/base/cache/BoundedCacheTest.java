@@ -44,7 +44,6 @@ class BoundedCacheTest {
         assertThat(cache.get("new")).isEqualTo(-1);
     }
 
-
     @Test
     void missesTheSameKeysInEveryRun() {
         assertThat(misses()).hasSizeGreaterThan(10_000).isEqualTo(misses());
