@@ -6,6 +6,7 @@ import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.raft.record.VersionedRecord;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsRequest.CreatePartitionsTopic;
@@ -244,12 +245,27 @@ final class TopicControl {
             return new ApiError(
                     ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
         }
-        return TopicNames.collision(name, view.image())
+        return collidingTopic(view, name)
                 .map(other ->
                         new ApiError(
                                 ErrorCode.INVALID_TOPIC_EXCEPTION,
                                 "Topic '" + name + "' collides with existing topic: " + other))
                 .orElse(ApiError.NONE);
+    }
+
+    /// Finds a topic whose name differs only in `.` and `_`, which metric names do not distinguish.
+    private static Optional<String> collidingTopic(ClusterView view, String name) {
+        String unified = name.replace('.', '_');
+        int firstSeparator = unified.indexOf('_');
+        if (firstSeparator < 0) {
+            return Optional.empty();
+        }
+        String prefix = name.substring(0, firstSeparator);
+        // Names with the same prefix are adjacent in the sorted map.
+        return view.image().topics().byName().tailMap(prefix, true).keySet().stream()
+                .takeWhile(other -> other.startsWith(prefix))
+                .filter(other -> other.replace('.', '_').equals(unified))
+                .findFirst();
     }
 
     private static VersionedRecord partitionRecord(

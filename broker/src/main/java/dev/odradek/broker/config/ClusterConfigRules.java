@@ -2,10 +2,10 @@ package dev.odradek.broker.config;
 
 import dev.odradek.controller.ApiError;
 import dev.odradek.controller.ConfigRules;
-import dev.odradek.controller.TopicNames;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

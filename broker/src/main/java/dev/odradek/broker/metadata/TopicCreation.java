@@ -13,6 +13,7 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsResponse;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /// Topics that are made because somebody needs them: those that clients ask for by name, and the
@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
     private static final FailureLog refusals =
             new FailureLog(LoggerFactory.getLogger(TopicCreation.class));
-    private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     /// A number of partitions or replicas that the controller's own settings decide.
     private static final int BY_CONTROLLER = -1;
@@ -51,8 +50,9 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
 
     @Override
     public ErrorCode errorFor(String topic) {
-        boolean legal = LEGAL.matcher(topic).matches() && !topic.equals(".") && !topic.equals("..");
-        return legal ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION;
+        return TopicNames.isLegal(topic)
+                ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                : ErrorCode.INVALID_TOPIC_EXCEPTION;
     }
 
     @Override

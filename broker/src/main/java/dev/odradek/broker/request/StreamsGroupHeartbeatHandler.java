@@ -4,11 +4,11 @@ import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.controller.TopicNames;
 import dev.odradek.groups.streams.StreamsGroupHeartbeat;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
@@ -62,7 +62,7 @@ public final class StreamsGroupHeartbeatHandler
         for (String name : StreamsGroupHeartbeat.topics(request)) {
             if (InternalTopics.isInternal(name)) {
                 prohibited.add(name);
-            } else if (TopicNames.fault(name).isPresent()) {
+            } else if (!TopicNames.isLegal(name)) {
                 invalid.add(name);
             }
         }

@@ -33,11 +33,11 @@ import static dev.odradek.metadata.ResourceType.USER;
 
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.security.acl.Rule.Effect;
-import dev.odradek.controller.TopicNames;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
