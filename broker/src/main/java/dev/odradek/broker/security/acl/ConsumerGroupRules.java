@@ -1,23 +1,49 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
-
-import dev.odradek.broker.security.acl.Action.Purpose;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
 import dev.odradek.wire.message.ConsumerGroupDescribeResponse;
-import dev.odradek.wire.message.ConsumerGroupDescribeResponse.DescribedGroup;
+import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rules about the topics of consumer groups. Source: Kafka 4.3.1 KafkaApis.
+import dev.odradek.broker.security.acl.Action.Purpose;
+import dev.odradek.wire.message.ConsumerGroupDescribeResponse.DescribedGroup;
+import java.util.stream.Stream;
+
+/// Rules for consumer groups (KIP-848). Source: Kafka 4.3.1 KafkaApis.
 final class ConsumerGroupRules {
     /// Why a group is not described.
     static final String HIDDEN =
             "The group has described topic(s) that the client is not authorized to describe.";
 
     private ConsumerGroupRules() {}
+
+    static void addTo(RuleTable table) {
+        table.broker(Apis.CONSUMER_GROUP_HEARTBEAT,
+                request(READ, GROUP, ConsumerGroupHeartbeatRequest::groupId),
+                Rule.of(
+                        DESCRIBE,
+                        TOPIC,
+                        Effect.REQUEST,
+                        q -> subscribed(q, q.message().subscribedTopicNames())));
+        table.broker(Apis.CONSUMER_GROUP_DESCRIBE,
+                each(
+                        DESCRIBE,
+                        GROUP,
+                        ConsumerGroupDescribeRequest::groupIds,
+                        id -> id,
+                        ConsumerGroupDescribeResponse::groups),
+                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofConsumerGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::assigned));
+    }
 
     /// Who may not know of one topic that it names gets none of them.
     ///
@@ -36,7 +62,7 @@ final class ConsumerGroupRules {
     }
 
     /// A group is hidden as a whole when its members have a topic that the client may not know of.
-    static void assigned(
+    private static void assigned(
             CheckedRequest<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,

@@ -1,31 +1,95 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.cluster;
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
+import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
+import dev.odradek.wire.message.AlterShareGroupOffsetsResponse;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DeleteShareGroupOffsetsResponse;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
+import dev.odradek.wire.message.ShareGroupDescribeResponse;
+import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
+import java.util.List;
 
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic;
-import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
-import dev.odradek.wire.message.ShareGroupDescribeRequest;
-import dev.odradek.wire.message.ShareGroupDescribeResponse;
 import dev.odradek.wire.message.ShareGroupDescribeResponse.DescribedGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Rules about the topics of share groups. Source: Kafka 4.3.1 KafkaApis.
+/// Rules for share groups (KIP-932). Source: Kafka 4.3.1 KafkaApis.
 final class ShareGroupRules {
     private ShareGroupRules() {}
 
+    static void addTo(RuleTable table) {
+        table.broker(Apis.SHARE_GROUP_HEARTBEAT,
+                request(READ, GROUP, ShareGroupHeartbeatRequest::groupId),
+                Rule.of(
+                        DESCRIBE,
+                        TOPIC,
+                        Effect.REQUEST,
+                        q -> ConsumerGroupRules.subscribed(q, q.message().subscribedTopicNames())));
+        table.broker(Apis.SHARE_GROUP_DESCRIBE,
+                each(
+                        DESCRIBE,
+                        GROUP,
+                        ShareGroupDescribeRequest::groupIds,
+                        id -> id,
+                        ShareGroupDescribeResponse::groups),
+                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofShareGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::assigned));
+        table.broker(Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
+                each(
+                        DESCRIBE,
+                        GROUP,
+                        DescribeShareGroupOffsetsRequest::groups,
+                        group -> group.groupId(),
+                        DescribeShareGroupOffsetsResponse::groups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::topicsOfGroups));
+        table.broker(Apis.ALTER_SHARE_GROUP_OFFSETS,
+                request(READ, GROUP, AlterShareGroupOffsetsRequest::groupId),
+                each(
+                        READ,
+                        TOPIC,
+                        AlterShareGroupOffsetsRequest::topics,
+                        topic -> topic.topicName(),
+                        AlterShareGroupOffsetsResponse::responses));
+        table.broker(Apis.DELETE_SHARE_GROUP_OFFSETS,
+                request(DELETE, GROUP, DeleteShareGroupOffsetsRequest::groupId),
+                each(
+                        READ,
+                        TOPIC,
+                        DeleteShareGroupOffsetsRequest::topics,
+                        topic -> topic.topicName(),
+                        DeleteShareGroupOffsetsResponse::responses));
+
+        // Only brokers call the share coordinator.
+        table.broker(Apis.INITIALIZE_SHARE_GROUP_STATE, cluster(CLUSTER_ACTION));
+        table.broker(Apis.READ_SHARE_GROUP_STATE, cluster(CLUSTER_ACTION));
+        table.broker(Apis.WRITE_SHARE_GROUP_STATE, cluster(CLUSTER_ACTION));
+        table.broker(Apis.DELETE_SHARE_GROUP_STATE, cluster(CLUSTER_ACTION));
+        table.broker(Apis.READ_SHARE_GROUP_STATE_SUMMARY, cluster(CLUSTER_ACTION));
+    }
+
     /// A group is hidden as a whole when its members have a topic that the client may not know of.
-    static void assigned(
+    private static void assigned(
             CheckedRequest<ShareGroupDescribeRequest, ShareGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,
@@ -46,7 +110,7 @@ final class ShareGroupRules {
 
     /// The topics that a client names have an error of their own; of all that a group has, the
     /// others are left out.
-    static void topicsOfGroups(
+    private static void topicsOfGroups(
             CheckedRequest<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
                     request) {
         var changes = new HashMap<String, Consumer<DescribeShareGroupOffsetsResponseGroup>>();

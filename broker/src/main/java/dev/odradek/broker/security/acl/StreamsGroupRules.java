@@ -1,31 +1,58 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.elsewhere;
+import static dev.odradek.broker.security.acl.Rule.orOnCluster;
+import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.metadata.AclOperation.CREATE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
-
-import dev.odradek.groups.streams.StreamsGroupHeartbeat;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupDescribeRequest;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
+import java.util.List;
+
+import dev.odradek.groups.streams.StreamsGroupHeartbeat;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.DescribedGroup;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.Subtopology;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TopicInfo;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
-import java.util.List;
 import java.util.stream.Stream;
 
-/// Rules about the topics of streams groups. Source: Kafka 4.3.1 KafkaApis.
+/// Rules for streams groups (KIP-1071). Source: Kafka 4.3.1 KafkaApis.
 final class StreamsGroupRules {
     private StreamsGroupRules() {}
 
+    static void addTo(RuleTable table) {
+        table.broker(Apis.STREAMS_GROUP_HEARTBEAT,
+                request(READ, GROUP, StreamsGroupHeartbeatRequest::groupId),
+                Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::ofTopology),
+                // Checked by the coordinator, which knows the missing internal topics.
+                orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH)));
+        table.broker(Apis.STREAMS_GROUP_DESCRIBE,
+                each(
+                        DESCRIBE,
+                        GROUP,
+                        StreamsGroupDescribeRequest::groupIds,
+                        id -> id,
+                        StreamsGroupDescribeResponse::groups),
+                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofStreamsGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::described));
+    }
+
     /// Who may not know of one topic of its topology gets no tasks.
-    static void ofTopology(
+    private static void ofTopology(
             CheckedRequest<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> request) {
         ConsumerGroupRules.subscribed(
                 request, List.copyOf(StreamsGroupHeartbeat.topics(request.message())));
     }
 
     /// A group is hidden as a whole when its topology has a topic that the client may not know of.
-    static void described(
+    private static void described(
             CheckedRequest<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,

@@ -2,9 +2,12 @@ package dev.odradek.broker.security.acl;
 
 import static dev.odradek.metadata.AclOperation.CREATE_TOKENS;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
-import static dev.odradek.metadata.AclOperation.DESCRIBE_TOKENS;
 import static dev.odradek.metadata.ResourceType.DELEGATION_TOKEN;
 import static dev.odradek.metadata.ResourceType.USER;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.Apis;
+import org.jspecify.annotations.Nullable;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_TOKENS;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.controller.TokenControl;
@@ -14,13 +17,21 @@ import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.CreateDelegationTokenResponse;
 import dev.odradek.wire.message.DescribeDelegationTokenRequest;
 import dev.odradek.wire.message.DescribeDelegationTokenResponse;
-import org.jspecify.annotations.Nullable;
 
-/// Rules about delegation tokens (KIP-48, KIP-373): everybody may have and see his own.
+/// Rules for delegation tokens (KIP-48, KIP-373). Users need no permission for their own tokens.
 final class TokenRules {
     private TokenRules() {}
 
-    static void create(
+    static void addTo(RuleTable table) {
+        table.controller(Apis.CREATE_DELEGATION_TOKEN,
+                Rule.of(CREATE_TOKENS, USER, Effect.REQUEST, TokenRules::create));
+        table.controller(Apis.RENEW_DELEGATION_TOKEN);
+        table.controller(Apis.EXPIRE_DELEGATION_TOKEN);
+        table.broker(Apis.DESCRIBE_DELEGATION_TOKEN,
+                Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.LEFT_OUT, TokenRules::describe));
+    }
+
+    private static void create(
             CheckedRequest<CreateDelegationTokenRequest, CreateDelegationTokenResponse> request) {
         Principal client = request.client().principal();
         Principal owner = TokenControl.owner(request.message(), client);
@@ -34,7 +45,7 @@ final class TokenRules {
         }
     }
 
-    static void describe(
+    private static void describe(
             CheckedRequest<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
                     request) {
         // What the response says of a token depends on its version.

@@ -1,14 +1,25 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.eachWithin;
+import static dev.odradek.broker.security.acl.Rule.orOnCluster;
+import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.CREATE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreatePartitionsRequest;
+import dev.odradek.wire.message.CreatePartitionsResponse;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.CreateTopicsRequest;
-import dev.odradek.wire.message.CreateTopicsResponse;
 import dev.odradek.wire.message.CreateTopicsResponse.CreatableTopicResult;
 import dev.odradek.wire.message.DescribeTopicPartitionsRequest;
 import dev.odradek.wire.message.DescribeTopicPartitionsResponse;
@@ -19,24 +30,52 @@ import dev.odradek.wire.message.MetadataResponse;
 import dev.odradek.wire.message.MetadataResponse.MetadataResponseTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/// Rules about topics that no list of one element each can tell. Nobody learns from an answer
-/// whether a topic exists that he may not describe.
+/// Rules for describing, creating and expanding topics. A response never reveals whether a topic
+/// exists that the client may not describe.
 final class TopicRules {
     private static final short REFUSED = TOPIC.refusal().code();
     private static final int CHOICE_SINCE = 4;
 
     private TopicRules() {}
 
+    static void addTo(RuleTable table) {
+        table.broker(Apis.METADATA,
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describe),
+                orOnCluster(
+                        CREATE, Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse)),
+                Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofMetadata));
+        table.broker(Apis.DESCRIBE_TOPIC_PARTITIONS,
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describePartitions));
+        table.controller(Apis.CREATE_TOPICS,
+                orOnCluster(
+                        CREATE,
+                        eachWithin(
+                                CREATE,
+                                TOPIC,
+                                CreateTopicsRequest::topics,
+                                (_, topic) ->
+                                        topic.name().equals("__cluster_metadata")
+                                                ? null
+                                                : topic.name(),
+                                CreateTopicsResponse::topics)),
+                Rule.of(DESCRIBE_CONFIGS, TOPIC, Effect.LEFT_OUT, TopicRules::describeCreated));
+        table.controller(Apis.CREATE_PARTITIONS,
+                each(
+                        ALTER,
+                        TOPIC,
+                        CreatePartitionsRequest::topics,
+                        topic -> topic.name(),
+                        CreatePartitionsResponse::results));
+    }
+
     // Metadata.
 
-    static void describe(CheckedRequest<MetadataRequest, MetadataResponse> request) {
+    private static void describe(CheckedRequest<MetadataRequest, MetadataResponse> request) {
         List<MetadataRequestTopic> topics = request.message().topics();
         if (topics == null || (topics.isEmpty() && request.version() == 0)) {
             request.onResponse(response -> {
@@ -54,7 +93,7 @@ final class TopicRules {
         }
     }
 
-    static void createOnFirstUse(CheckedRequest<MetadataRequest, MetadataResponse> request) {
+    private static void createOnFirstUse(CheckedRequest<MetadataRequest, MetadataResponse> request) {
         List<MetadataRequestTopic> topics = request.message().topics();
         boolean isCreated =
                 request.cluster().createsTopics()
@@ -108,7 +147,7 @@ final class TopicRules {
     // DescribeTopicPartitions.
 
     /// Has the handler describe the topics that the client may see, from the cursor on.
-    static void describePartitions(
+    private static void describePartitions(
             CheckedRequest<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
                     request) {
         DescribeTopicPartitionsRequest message = request.message();
@@ -149,7 +188,7 @@ final class TopicRules {
             cursor.topicName(next).partitionIndex(0);
         }
         request.onResponse(response -> {
-            OperationRules.ofTopics(request, response);
+            AuthorizedOperations.ofTopics(request, response);
             response.topics().addAll(refused);
         });
     }
@@ -157,7 +196,7 @@ final class TopicRules {
     // CreateTopics.
 
     /// Who may create a topic need not see its configs.
-    static void describeCreated(CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
+    private static void describeCreated(CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
         request.onResponse(response -> {
             for (CreatableTopicResult topic : response.topics()) {
                 if (topic.errorCode() == REFUSED) {

@@ -1,30 +1,108 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.before;
+import static dev.odradek.broker.security.acl.Rule.cluster;
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.leftOut;
+import static dev.odradek.broker.security.acl.Rule.orOnCluster;
+import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.metadata.AclOperation.ALTER;
+import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.IDEMPOTENT_WRITE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.AclOperation.TWO_PHASE_COMMIT;
 import static dev.odradek.metadata.AclOperation.WRITE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
+import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.AddOffsetsToTxnRequest;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeTransactionsRequest;
+import dev.odradek.wire.message.DescribeTransactionsResponse;
+import dev.odradek.wire.message.EndTxnRequest;
+import dev.odradek.wire.message.InitProducerIdRequest;
+import dev.odradek.wire.message.ListTransactionsResponse;
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
+import dev.odradek.wire.message.TxnOffsetCommitResponse;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.groups.transaction.AddPartitionsToTxn;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.message.AddPartitionsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import dev.odradek.wire.message.AddPartitionsToTxnResponse;
-import dev.odradek.wire.message.DescribeTransactionsRequest;
-import dev.odradek.wire.message.DescribeTransactionsResponse;
-import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Rules about producers and their transactions.
+/// Rules for idempotent producers and transactions.
 final class TransactionRules {
+    private static final int FROM_BROKERS_SINCE = 4;
+
     private TransactionRules() {}
 
+    static void addTo(RuleTable table) {
+        table.broker(Apis.INIT_PRODUCER_ID,
+                request(WRITE, TRANSACTIONAL_ID, InitProducerIdRequest::transactionalId),
+                request(
+                        TWO_PHASE_COMMIT,
+                        TRANSACTIONAL_ID,
+                        q -> q.enable2Pc() ? q.transactionalId() : null),
+                orOnCluster(
+                        IDEMPOTENT_WRITE,
+                        Rule.of(
+                                WRITE,
+                                TOPIC,
+                                Effect.REQUEST,
+                                TransactionRules::idempotentProducer)));
+        table.broker(Apis.ADD_PARTITIONS_TO_TXN,
+                before(
+                        FROM_BROKERS_SINCE,
+                        request(
+                                WRITE,
+                                TRANSACTIONAL_ID,
+                                AddPartitionsToTxnRequest::v3AndBelowTransactionalId)),
+                before(
+                        FROM_BROKERS_SINCE,
+                        Rule.of(WRITE, TOPIC, Effect.EACH, TransactionRules::addPartitions)),
+                since(FROM_BROKERS_SINCE, cluster(CLUSTER_ACTION)));
+        table.broker(Apis.ADD_OFFSETS_TO_TXN,
+                request(WRITE, TRANSACTIONAL_ID, AddOffsetsToTxnRequest::transactionalId),
+                request(READ, GROUP, AddOffsetsToTxnRequest::groupId));
+        table.broker(Apis.TXN_OFFSET_COMMIT,
+                request(WRITE, TRANSACTIONAL_ID, TxnOffsetCommitRequest::transactionalId),
+                request(READ, GROUP, TxnOffsetCommitRequest::groupId),
+                each(
+                        READ,
+                        TOPIC,
+                        TxnOffsetCommitRequest::topics,
+                        topic -> topic.name(),
+                        TxnOffsetCommitResponse::topics));
+        table.broker(Apis.END_TXN, request(WRITE, TRANSACTIONAL_ID, EndTxnRequest::transactionalId));
+        table.broker(Apis.WRITE_TXN_MARKERS, orOnCluster(ALTER, cluster(CLUSTER_ACTION)));
+        table.broker(Apis.DESCRIBE_TRANSACTIONS,
+                each(
+                        DESCRIBE,
+                        TRANSACTIONAL_ID,
+                        DescribeTransactionsRequest::transactionalIds,
+                        id -> id,
+                        DescribeTransactionsResponse::transactionStates),
+                Rule.of(DESCRIBE, TOPIC, Effect.LEFT_OUT, TransactionRules::describedTopics));
+        table.broker(Apis.LIST_TRANSACTIONS,
+                leftOut(
+                        DESCRIBE,
+                        TRANSACTIONAL_ID,
+                        ListTransactionsResponse::transactionStates,
+                        state -> state.transactionalId()));
+    }
+
     /// Who may write to any topic may do so idempotently (KIP-679).
-    static void idempotentProducer(
+    private static void idempotentProducer(
             CheckedRequest<InitProducerIdRequest, InitProducerIdResponse> request) {
         if (request.message().transactionalId() == null && !request.maySome(WRITE, TOPIC)) {
             request.refuse(CLUSTER.refusal());
@@ -32,7 +110,7 @@ final class TransactionRules {
     }
 
     /// A transaction gets all of its partitions or none.
-    static void addPartitions(
+    private static void addPartitions(
             CheckedRequest<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> request) {
         Set<String> refused = new HashSet<>();
         for (AddPartitionsToTxnTopic topic : request.message().v3AndBelowTopics()) {
@@ -60,7 +138,7 @@ final class TransactionRules {
                         }));
     }
 
-    static void describedTopics(
+    private static void describedTopics(
             CheckedRequest<DescribeTransactionsRequest, DescribeTransactionsResponse> request) {
         request.onResponse(response ->
                 response.transactionStates()

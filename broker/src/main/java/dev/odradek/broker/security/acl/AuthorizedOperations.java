@@ -26,13 +26,13 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ToIntFunction;
 
-/// The operations that answers list as authorized. Handlers name all that there are for such a
-/// resource; here those are left that the client may do.
-final class OperationRules {
+/// Filters the `authorized_operations` fields of responses. Handlers list every operation that
+/// applies to the resource; those that the client may not perform are removed here.
+final class AuthorizedOperations {
     /// What the fields hold when the client did not ask.
     private static final int UNASKED = Integer.MIN_VALUE;
 
-    private OperationRules() {}
+    private AuthorizedOperations() {}
 
     static void ofMetadata(CheckedRequest<MetadataRequest, MetadataResponse> request) {
         MetadataRequest message = request.message();

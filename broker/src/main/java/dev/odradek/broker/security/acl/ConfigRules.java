@@ -1,0 +1,110 @@
+package dev.odradek.broker.security.acl;
+
+import static dev.odradek.broker.dispatch.ListenerRole.BROKER;
+import static dev.odradek.broker.security.acl.Rule.cluster;
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
+import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+import static dev.odradek.metadata.ResourceType.CLUSTER_NAME;
+import static dev.odradek.metadata.ResourceType.GROUP;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ResourceType;
+import dev.odradek.wire.message.AlterConfigsRequest;
+import dev.odradek.wire.message.AlterConfigsResponse;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeConfigsRequest;
+import dev.odradek.wire.message.DescribeConfigsResponse;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsResponse;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for the configs of topics, groups, brokers and client metrics, and for logger levels.
+final class ConfigRules {
+    private ConfigRules() {}
+
+    static void addTo(RuleTable table) {
+        table.both(Apis.DESCRIBE_CONFIGS, describeConfigs(TOPIC), describeConfigs(GROUP), describeConfigs(CLUSTER));
+        table.broker(Apis.LIST_CONFIG_RESOURCES, cluster(DESCRIBE_CONFIGS));
+
+        // A broker validates changes of its own configs before it forwards them, which may read files.
+        table.broker(Apis.ALTER_CONFIGS, alterConfigs(CLUSTER));
+        table.broker(Apis.INCREMENTAL_ALTER_CONFIGS,
+                each(
+                        ALTER_CONFIGS,
+                        CLUSTER,
+                        IncrementalAlterConfigsRequest::resources,
+                        resource ->
+                                ownerOrLoggers(
+                                        CLUSTER, resource.resourceType(), resource.resourceName()),
+                        IncrementalAlterConfigsResponse::responses));
+
+        table.controller(Apis.ALTER_CONFIGS,
+                alterConfigs(TOPIC),
+                alterConfigs(GROUP),
+                alterConfigs(CLUSTER));
+        table.controller(Apis.INCREMENTAL_ALTER_CONFIGS,
+                incrementalAlterConfigs(TOPIC),
+                incrementalAlterConfigs(GROUP),
+                incrementalAlterConfigs(CLUSTER),
+                each(
+                        CLUSTER_ACTION,
+                        CLUSTER,
+                        IncrementalAlterConfigsRequest::resources,
+                        resource -> isLogger(resource.resourceType()) ? CLUSTER_NAME : null,
+                        IncrementalAlterConfigsResponse::responses));
+    }
+
+    private static boolean isLogger(byte configType) {
+        return ConfigResource.Type.of(configType) == ConfigResource.Type.BROKER_LOGGER;
+    }
+
+    private static Rule<DescribeConfigsRequest, DescribeConfigsResponse> describeConfigs(
+            ResourceType type) {
+        return each(
+                DESCRIBE_CONFIGS,
+                type,
+                DescribeConfigsRequest::resources,
+                resource -> ownerOrLoggers(type, resource.resourceType(), resource.resourceName()),
+                DescribeConfigsResponse::results);
+    }
+
+    private static Rule<AlterConfigsRequest, AlterConfigsResponse> alterConfigs(ResourceType type) {
+        return each(
+                ALTER_CONFIGS,
+                type,
+                AlterConfigsRequest::resources,
+                resource -> owner(type, resource.resourceType(), resource.resourceName()),
+                AlterConfigsResponse::responses);
+    }
+
+    private static Rule<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
+            incrementalAlterConfigs(ResourceType type) {
+        return each(
+                ALTER_CONFIGS,
+                type,
+                IncrementalAlterConfigsRequest::resources,
+                resource -> owner(type, resource.resourceType(), resource.resourceName()),
+                IncrementalAlterConfigsResponse::responses);
+    }
+
+    /// Like [#owner], but logger levels belong to the cluster.
+    private static @Nullable String ownerOrLoggers(
+            ResourceType type, byte configType, String name) {
+        return isLogger(configType) && type == CLUSTER
+                ? CLUSTER_NAME
+                : owner(type, configType, name);
+    }
+
+    /// The name of the resource that owns these configs; null if it is not of the given type.
+    private static @Nullable String owner(ResourceType type, byte configType, String name) {
+        return switch (ConfigResource.Type.of(configType)) {
+            case TOPIC -> type == TOPIC ? name : null;
+            case GROUP -> type == GROUP ? name : null;
+            case BROKER, CLIENT_METRICS -> type == CLUSTER ? CLUSTER_NAME : null;
+            case BROKER_LOGGER, UNKNOWN -> null;
+        };
+    }
+}

@@ -1,0 +1,60 @@
+package dev.odradek.broker.security.acl;
+
+import static dev.odradek.broker.security.acl.Rule.before;
+import static dev.odradek.broker.security.acl.Rule.eachWithin;
+import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+import static dev.odradek.metadata.ResourceType.CLUSTER_NAME;
+import static dev.odradek.metadata.ResourceType.GROUP;
+import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FindCoordinatorRequest;
+import dev.odradek.wire.message.FindCoordinatorResponse;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for FindCoordinator. The type of the keys selects the permission.
+final class FindCoordinatorRules {
+    private static final int COORDINATOR_KEYS_SINCE = 4;
+    private static final int SHARE_COORDINATORS_SINCE = 6;
+    private static final byte GROUP_COORDINATOR = 0;
+    private static final byte TRANSACTION_COORDINATOR = 1;
+    private static final byte SHARE_COORDINATOR = 2;
+
+    private FindCoordinatorRules() {}
+
+    static void addTo(RuleTable table) {
+        table.broker(Apis.FIND_COORDINATOR,
+                before(
+                        COORDINATOR_KEYS_SINCE,
+                        request(DESCRIBE, GROUP, q -> key(q, GROUP_COORDINATOR))),
+                before(
+                        COORDINATOR_KEYS_SINCE,
+                        request(DESCRIBE, TRANSACTIONAL_ID, q -> key(q, TRANSACTION_COORDINATOR))),
+                eachWithin(
+                        DESCRIBE,
+                        GROUP,
+                        FindCoordinatorRequest::coordinatorKeys,
+                        (asked, key) -> asked.message().keyType() == GROUP_COORDINATOR ? key : null,
+                        FindCoordinatorResponse::coordinators),
+                eachWithin(
+                        DESCRIBE,
+                        TRANSACTIONAL_ID,
+                        FindCoordinatorRequest::coordinatorKeys,
+                        (asked, key) ->
+                                asked.message().keyType() == TRANSACTION_COORDINATOR ? key : null,
+                        FindCoordinatorResponse::coordinators),
+                since(
+                        SHARE_COORDINATORS_SINCE,
+                        request(
+                                CLUSTER_ACTION,
+                                CLUSTER,
+                                q -> q.keyType() == SHARE_COORDINATOR ? CLUSTER_NAME : null)));
+    }
+
+    private static @Nullable String key(FindCoordinatorRequest request, byte type) {
+        return request.keyType() == type ? request.key() : null;
+    }
+}

@@ -1,0 +1,155 @@
+package dev.odradek.broker.security.acl;
+
+import static dev.odradek.broker.security.acl.Rule.before;
+import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.eachWithin;
+import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.metadata.AclOperation.DELETE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.ResourceType.GROUP;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetCommitRequest;
+import dev.odradek.wire.message.OffsetCommitResponse;
+import dev.odradek.wire.message.OffsetDeleteRequest;
+import dev.odradek.wire.message.OffsetDeleteResponse;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchResponse;
+import java.util.List;
+import java.util.Map;
+
+import dev.odradek.broker.security.acl.Action.Purpose;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestTopics;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.function.Consumer;
+
+/// Rules for committing, fetching and deleting the offsets of groups.
+final class OffsetRules {
+    private static final int OFFSET_COMMIT_IDS_SINCE = 10;
+    private static final int MANY_GROUPS_SINCE = 8;
+    private static final int OFFSET_FETCH_IDS_SINCE = 10;
+
+    private OffsetRules() {}
+
+    static void addTo(RuleTable table) {
+        table.broker(Apis.OFFSET_COMMIT,
+                request(READ, GROUP, OffsetCommitRequest::groupId),
+                eachWithin(
+                        READ,
+                        TOPIC,
+                        OffsetCommitRequest::topics,
+                        (asked, topic) ->
+                                asked.topicName(
+                                        OFFSET_COMMIT_IDS_SINCE, topic.topicId(), topic.name()),
+                        OffsetCommitResponse::topics));
+        table.broker(Apis.OFFSET_FETCH,
+                before(
+                        MANY_GROUPS_SINCE,
+                        request(DESCRIBE, GROUP, OffsetFetchRequest::groupId)),
+                each(
+                        DESCRIBE,
+                        GROUP,
+                        OffsetFetchRequest::groups,
+                        group -> group.groupId(),
+                        OffsetFetchResponse::groups),
+                before(
+                        MANY_GROUPS_SINCE,
+                        each(
+                                DESCRIBE,
+                                TOPIC,
+                                OffsetFetchRequest::topics,
+                                topic -> topic.name(),
+                                OffsetFetchResponse::topics)),
+                before(
+                        MANY_GROUPS_SINCE,
+                        Rule.of(DESCRIBE, TOPIC, Effect.LEFT_OUT, OffsetRules::allTopics)),
+                since(
+                        MANY_GROUPS_SINCE,
+                        Rule.of(DESCRIBE, TOPIC, Effect.EACH, OffsetRules::topicsOfGroups)));
+        table.broker(Apis.OFFSET_DELETE,
+                request(DELETE, GROUP, OffsetDeleteRequest::groupId),
+                each(
+                        READ,
+                        TOPIC,
+                        OffsetDeleteRequest::topics,
+                        topic -> topic.name(),
+                        OffsetDeleteResponse::topics));
+    }
+
+    /// Of a client that asks for all topics, in a request for one group.
+    private static void allTopics(CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
+        if (request.message().topics() == null) {
+            request.onResponse(response ->
+                    response.topics().removeIf(topic -> !isSeen(request, topic.name())));
+        }
+    }
+
+    private static boolean isSeen(CheckedRequest<?, ?> request, String topic) {
+        return request.may(DESCRIBE, TOPIC, topic, Purpose.FILTER);
+    }
+
+    /// Of each group in a request for many.
+    private static void topicsOfGroups(CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
+        var changes = new HashMap<String, Consumer<OffsetFetchResponseGroup>>();
+        for (OffsetFetchRequestGroup group : request.message().groups()) {
+            List<OffsetFetchRequestTopics> topics = group.topics();
+            if (topics == null) {
+                changes.merge(
+                        group.groupId(),
+                        answer -> answer.topics().removeIf(t -> !isSeen(request, t.name())),
+                        Consumer::andThen);
+                continue;
+            }
+            List<OffsetFetchResponseTopics> refused = new ArrayList<>();
+            topics.removeIf(topic -> {
+                String name = request.topicName(OFFSET_FETCH_IDS_SINCE, topic.topicId(), topic.name());
+                if (name == null || request.may(DESCRIBE, TOPIC, name)) {
+                    return false;
+                }
+                refused.add(refusal(topic));
+                return true;
+            });
+            if (!refused.isEmpty()) {
+                changes.merge(
+                        group.groupId(),
+                        answer -> answer.topics().addAll(refused),
+                        Consumer::andThen);
+            }
+        }
+        if (!changes.isEmpty()) {
+            request.onResponse(response -> change(response, changes));
+        }
+    }
+
+    private static void change(
+            OffsetFetchResponse response, Map<String, Consumer<OffsetFetchResponseGroup>> changes) {
+        for (OffsetFetchResponseGroup answer : response.groups()) {
+            Consumer<OffsetFetchResponseGroup> change = changes.get(answer.groupId());
+            if (change != null && answer.errorCode() == ErrorCode.NONE.code()) {
+                change.accept(answer);
+            }
+        }
+    }
+
+    private static OffsetFetchResponseTopics refusal(OffsetFetchRequestTopics topic) {
+        var refused = new OffsetFetchResponseTopics().name(topic.name()).topicId(topic.topicId());
+        for (int partition : topic.partitionIndexes()) {
+            refused.partitions()
+                    .add(
+                            new OffsetFetchResponsePartitions()
+                                    .partitionIndex(partition)
+                                    .committedOffset(-1)
+                                    .errorCode(TOPIC.refusal().code()));
+        }
+        return refused;
+    }
+}
