@@ -5,7 +5,7 @@ import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.groups.transaction.AddPartitionsToTxn;
+import dev.odradek.wire.AddPartitionsToTxnMessages;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -38,8 +38,8 @@ public final class AddPartitionsToTxnHandler
             RequestContext context,
             AddPartitionsToTxnRequest request,
             Reply<AddPartitionsToTxnResponse> reply) {
-        if (context.apiVersion() < AddPartitionsToTxn.FROM_BROKERS_SINCE) {
-            if (areThere(AddPartitionsToTxn.partitions(request.v3AndBelowTopics()))) {
+        if (context.apiVersion() < AddPartitionsToTxnMessages.FROM_BROKERS_SINCE) {
+            if (areThere(AddPartitionsToTxnMessages.partitions(request.v3AndBelowTopics()))) {
                 transactions.ask(api(), context, request, reply::send);
             } else {
                 reply.send(unknown(context, request));
@@ -50,7 +50,7 @@ public final class AddPartitionsToTxnHandler
         List<AddPartitionsToTxnRequest> known = new ArrayList<>();
         for (AddPartitionsToTxnTransaction each : request.transactions()) {
             var part = new AddPartitionsToTxnRequest().transactions(List.of(each));
-            if (areThere(AddPartitionsToTxn.partitions(each.topics()))) {
+            if (areThere(AddPartitionsToTxnMessages.partitions(each.topics()))) {
                 known.add(part);
             } else {
                 response.resultsByTransaction()
@@ -78,7 +78,7 @@ public final class AddPartitionsToTxnHandler
 
     private AddPartitionsToTxnResponse unknown(
             RequestContext context, AddPartitionsToTxnRequest request) {
-        return AddPartitionsToTxn.response(
+        return AddPartitionsToTxnMessages.response(
                 request,
                 context.apiVersion(),
                 partition ->

@@ -8,6 +8,7 @@ import dev.odradek.groups.streams.StreamsGroupHeartbeat;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.StreamsGroupMessages;
 import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
@@ -59,7 +60,7 @@ public final class StreamsGroupHeartbeatHandler
             StreamsGroupHeartbeatRequest request) {
         List<String> prohibited = new ArrayList<>();
         List<String> invalid = new ArrayList<>();
-        for (String name : StreamsGroupHeartbeat.topics(request)) {
+        for (String name : StreamsGroupMessages.topics(request)) {
             if (InternalTopics.isInternal(name)) {
                 prohibited.add(name);
             } else if (!TopicNames.isLegal(name)) {

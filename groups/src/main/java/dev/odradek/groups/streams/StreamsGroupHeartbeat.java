@@ -14,9 +14,7 @@ import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse.Status;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,20 +60,6 @@ public final class StreamsGroupHeartbeat {
             StreamsGroupHeartbeatRequest request) {
         Refusal refusal = HeartbeatChecks.check(request);
         return refusal == null ? null : refused(refusal);
-    }
-
-    /// All topics that a member names: when it joins, those of its topology.
-    public static Set<String> topics(StreamsGroupHeartbeatRequest request) {
-        var topics = new LinkedHashSet<String>();
-        if (request.topology() != null) {
-            for (var subtopology : request.topology().subtopologies()) {
-                topics.addAll(subtopology.sourceTopics());
-                topics.addAll(subtopology.repartitionSinkTopics());
-                subtopology.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));
-                subtopology.stateChangelogTopics().forEach(topic -> topics.add(topic.name()));
-            }
-        }
-        return topics;
     }
 
     private static StreamsGroupHeartbeatResponse refused(Refusal refusal) {

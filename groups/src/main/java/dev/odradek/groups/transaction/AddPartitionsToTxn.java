@@ -1,6 +1,9 @@
 package dev.odradek.groups.transaction;
 
 import static dev.odradek.groups.transaction.TransactionMetadata.EPOCH_BUMP_SINCE;
+import static dev.odradek.wire.AddPartitionsToTxnMessages.FROM_BROKERS_SINCE;
+import static dev.odradek.wire.AddPartitionsToTxnMessages.partitions;
+import static dev.odradek.wire.AddPartitionsToTxnMessages.response;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.ClientContext;
@@ -12,15 +15,9 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddOffsetsToTxnResponse;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
-import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
 import dev.odradek.wire.message.AddPartitionsToTxnResponse;
-import dev.odradek.wire.message.AddPartitionsToTxnResponse.AddPartitionsToTxnPartitionResult;
-import dev.odradek.wire.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
-import dev.odradek.wire.message.AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /// AddPartitionsToTxn and AddOffsetsToTxn: partitions become part of a transaction, or are looked
 /// up in it. Clients ask about their own transaction (up to version 3), brokers on behalf of
@@ -30,9 +27,6 @@ import java.util.function.Function;
 /// handleVerifyPartitionsInTransaction.
 @OwnedBy("coordinator queue")
 public final class AddPartitionsToTxn {
-    /// The version in which brokers ask.
-    public static final int FROM_BROKERS_SINCE = 4;
-
     /// Of another broker's questions, which share an answer: one slow end would hold up the first
     /// writes of all other transactions.
     private static final long NO_WAIT = 0;
@@ -180,61 +174,5 @@ public final class AddPartitionsToTxn {
                                             ? ErrorCode.NONE
                                             : ErrorCode.TRANSACTION_ABORTABLE));
         }
-    }
-
-    // The shapes of request and response.
-
-    static String transactionalId(AddPartitionsToTxnRequest request) {
-        return request.transactions().isEmpty()
-                ? request.v3AndBelowTransactionalId()
-                : request.transactions().getFirst().transactionalId();
-    }
-
-    /// All partitions of the topics, in their order.
-    public static List<TopicPartition> partitions(List<AddPartitionsToTxnTopic> topics) {
-        var partitions = new ArrayList<TopicPartition>();
-        for (AddPartitionsToTxnTopic topic : topics) {
-            topic.partitions()
-                    .forEach(index -> partitions.add(new TopicPartition(topic.name(), index)));
-        }
-        return partitions;
-    }
-
-    /// The response that has an error code for each partition that was asked about.
-    public static AddPartitionsToTxnResponse response(
-            AddPartitionsToTxnRequest request,
-            int apiVersion,
-            Function<TopicPartition, ErrorCode> errors) {
-        if (apiVersion < FROM_BROKERS_SINCE) {
-            return new AddPartitionsToTxnResponse()
-                    .resultsByTopicV3AndBelow(results(request.v3AndBelowTopics(), errors));
-        }
-        var response = new AddPartitionsToTxnResponse();
-        for (AddPartitionsToTxnTransaction asked : request.transactions()) {
-            response.resultsByTransaction()
-                    .add(
-                            new AddPartitionsToTxnResult()
-                                    .transactionalId(asked.transactionalId())
-                                    .topicResults(results(asked.topics(), errors)));
-        }
-        return response;
-    }
-
-    private static List<AddPartitionsToTxnTopicResult> results(
-            List<AddPartitionsToTxnTopic> topics, Function<TopicPartition, ErrorCode> errors) {
-        var results = new ArrayList<AddPartitionsToTxnTopicResult>();
-        for (AddPartitionsToTxnTopic topic : topics) {
-            var result = new AddPartitionsToTxnTopicResult().name(topic.name());
-            for (int index : topic.partitions()) {
-                ErrorCode error = errors.apply(new TopicPartition(topic.name(), index));
-                result.resultsByPartition()
-                        .add(
-                                new AddPartitionsToTxnPartitionResult()
-                                        .partitionIndex(index)
-                                        .partitionErrorCode(error.code()));
-            }
-            results.add(result);
-        }
-        return results;
     }
 }

@@ -1,6 +1,7 @@
 package dev.odradek.groups.transaction;
 
 import dev.odradek.groups.shard.OperationTable;
+import dev.odradek.wire.AddPartitionsToTxnMessages;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddOffsetsToTxnResponse;
@@ -36,13 +37,13 @@ public final class TransactionOperations {
                                 .producerEpoch((short) -1));
         table.onDeferred(
                         Apis.ADD_PARTITIONS_TO_TXN,
-                        AddPartitionsToTxn::transactionalId,
+                        AddPartitionsToTxnMessages::transactionalId,
                         (shard, client, q, future, result) ->
                                 shard.addPartitions().add(q, client, future, result))
-                .checkedBy((q, _) -> checkId(AddPartitionsToTxn.transactionalId(q)))
+                .checkedBy((q, _) -> checkId(AddPartitionsToTxnMessages.transactionalId(q)))
                 .failingWith((q, version, error) -> {
                     ErrorCode told = ErrorCode.of(fenced(error, version, 2));
-                    return AddPartitionsToTxn.response(q, version, _ -> told);
+                    return AddPartitionsToTxnMessages.response(q, version, _ -> told);
                 });
         table.onDeferred(
                         Apis.ADD_OFFSETS_TO_TXN,

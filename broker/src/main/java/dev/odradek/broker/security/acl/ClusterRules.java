@@ -7,6 +7,7 @@ import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
+
 import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.message.Apis;
 
@@ -16,9 +17,11 @@ final class ClusterRules {
 
     static void addTo(RuleTable table) {
         // Brokers and replicas.
-        table.broker(Apis.DESCRIBE_CLUSTER,
+        table.broker(
+                Apis.DESCRIBE_CLUSTER,
                 Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofCluster));
-        table.controller(Apis.DESCRIBE_CLUSTER,
+        table.controller(
+                Apis.DESCRIBE_CLUSTER,
                 cluster(ALTER),
                 Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofCluster));
         table.broker(Apis.DESCRIBE_LOG_DIRS, cluster(DESCRIBE));

@@ -10,6 +10,7 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.CLUSTER_NAME;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.message.AlterConfigsRequest;
@@ -26,12 +27,18 @@ final class ConfigRules {
     private ConfigRules() {}
 
     static void addTo(RuleTable table) {
-        table.both(Apis.DESCRIBE_CONFIGS, describeConfigs(TOPIC), describeConfigs(GROUP), describeConfigs(CLUSTER));
+        table.both(
+                Apis.DESCRIBE_CONFIGS,
+                describeConfigs(TOPIC),
+                describeConfigs(GROUP),
+                describeConfigs(CLUSTER));
         table.broker(Apis.LIST_CONFIG_RESOURCES, cluster(DESCRIBE_CONFIGS));
 
-        // A broker validates changes of its own configs before it forwards them, which may read files.
+        // A broker validates changes of its own configs before it forwards them, which may read
+        // files.
         table.broker(Apis.ALTER_CONFIGS, alterConfigs(CLUSTER));
-        table.broker(Apis.INCREMENTAL_ALTER_CONFIGS,
+        table.broker(
+                Apis.INCREMENTAL_ALTER_CONFIGS,
                 each(
                         ALTER_CONFIGS,
                         CLUSTER,
@@ -41,11 +48,13 @@ final class ConfigRules {
                                         CLUSTER, resource.resourceType(), resource.resourceName()),
                         IncrementalAlterConfigsResponse::responses));
 
-        table.controller(Apis.ALTER_CONFIGS,
+        table.controller(
+                Apis.ALTER_CONFIGS,
                 alterConfigs(TOPIC),
                 alterConfigs(GROUP),
                 alterConfigs(CLUSTER));
-        table.controller(Apis.INCREMENTAL_ALTER_CONFIGS,
+        table.controller(
+                Apis.INCREMENTAL_ALTER_CONFIGS,
                 incrementalAlterConfigs(TOPIC),
                 incrementalAlterConfigs(GROUP),
                 incrementalAlterConfigs(CLUSTER),

@@ -6,17 +6,17 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
 import dev.odradek.wire.message.ConsumerGroupDescribeResponse;
+import dev.odradek.wire.message.ConsumerGroupDescribeResponse.DescribedGroup;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-
-import dev.odradek.broker.security.acl.Action.Purpose;
-import dev.odradek.wire.message.ConsumerGroupDescribeResponse.DescribedGroup;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Rules for consumer groups (KIP-848). Source: Kafka 4.3.1 KafkaApis.
 final class ConsumerGroupRules {
@@ -27,14 +27,16 @@ final class ConsumerGroupRules {
     private ConsumerGroupRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.CONSUMER_GROUP_HEARTBEAT,
+        table.broker(
+                Apis.CONSUMER_GROUP_HEARTBEAT,
                 request(READ, GROUP, ConsumerGroupHeartbeatRequest::groupId),
                 Rule.of(
                         DESCRIBE,
                         TOPIC,
                         Effect.REQUEST,
                         q -> subscribed(q, q.message().subscribedTopicNames())));
-        table.broker(Apis.CONSUMER_GROUP_DESCRIBE,
+        table.broker(
+                Apis.CONSUMER_GROUP_DESCRIBE,
                 each(
                         DESCRIBE,
                         GROUP,

@@ -10,6 +10,7 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.CLUSTER_NAME;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
+
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.FindCoordinatorResponse;
@@ -26,7 +27,8 @@ final class FindCoordinatorRules {
     private FindCoordinatorRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.FIND_COORDINATOR,
+        table.broker(
+                Apis.FIND_COORDINATOR,
                 before(
                         COORDINATOR_KEYS_SINCE,
                         request(DESCRIBE, GROUP, q -> key(q, GROUP_COORDINATOR))),

@@ -8,6 +8,7 @@ import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
+
 import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteGroupsRequest;
@@ -29,7 +30,8 @@ final class GroupRules {
         table.broker(Apis.SYNC_GROUP, request(READ, GROUP, SyncGroupRequest::groupId));
         table.broker(Apis.HEARTBEAT, request(READ, GROUP, HeartbeatRequest::groupId));
         table.broker(Apis.LEAVE_GROUP, request(READ, GROUP, LeaveGroupRequest::groupId));
-        table.broker(Apis.DESCRIBE_GROUPS,
+        table.broker(
+                Apis.DESCRIBE_GROUPS,
                 each(
                         DESCRIBE,
                         GROUP,
@@ -37,7 +39,8 @@ final class GroupRules {
                         id -> id,
                         DescribeGroupsResponse::groups),
                 Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofGroups));
-        table.broker(Apis.LIST_GROUPS,
+        table.broker(
+                Apis.LIST_GROUPS,
                 orOnCluster(
                         DESCRIBE,
                         leftOut(
@@ -45,7 +48,8 @@ final class GroupRules {
                                 GROUP,
                                 ListGroupsResponse::groups,
                                 group -> group.groupId())));
-        table.broker(Apis.DELETE_GROUPS,
+        table.broker(
+                Apis.DELETE_GROUPS,
                 each(
                         DELETE,
                         GROUP,

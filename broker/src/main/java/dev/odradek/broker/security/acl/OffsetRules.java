@@ -10,26 +10,26 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.OffsetCommitRequest;
 import dev.odradek.wire.message.OffsetCommitResponse;
 import dev.odradek.wire.message.OffsetDeleteRequest;
 import dev.odradek.wire.message.OffsetDeleteResponse;
 import dev.odradek.wire.message.OffsetFetchRequest;
-import dev.odradek.wire.message.OffsetFetchResponse;
-import java.util.List;
-import java.util.Map;
-
-import dev.odradek.broker.security.acl.Action.Purpose;
-import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestTopics;
+import dev.odradek.wire.message.OffsetFetchResponse;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// Rules for committing, fetching and deleting the offsets of groups.
@@ -41,7 +41,8 @@ final class OffsetRules {
     private OffsetRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.OFFSET_COMMIT,
+        table.broker(
+                Apis.OFFSET_COMMIT,
                 request(READ, GROUP, OffsetCommitRequest::groupId),
                 eachWithin(
                         READ,
@@ -51,10 +52,9 @@ final class OffsetRules {
                                 asked.topicName(
                                         OFFSET_COMMIT_IDS_SINCE, topic.topicId(), topic.name()),
                         OffsetCommitResponse::topics));
-        table.broker(Apis.OFFSET_FETCH,
-                before(
-                        MANY_GROUPS_SINCE,
-                        request(DESCRIBE, GROUP, OffsetFetchRequest::groupId)),
+        table.broker(
+                Apis.OFFSET_FETCH,
+                before(MANY_GROUPS_SINCE, request(DESCRIBE, GROUP, OffsetFetchRequest::groupId)),
                 each(
                         DESCRIBE,
                         GROUP,
@@ -75,7 +75,8 @@ final class OffsetRules {
                 since(
                         MANY_GROUPS_SINCE,
                         Rule.of(DESCRIBE, TOPIC, Effect.EACH, OffsetRules::topicsOfGroups)));
-        table.broker(Apis.OFFSET_DELETE,
+        table.broker(
+                Apis.OFFSET_DELETE,
                 request(DELETE, GROUP, OffsetDeleteRequest::groupId),
                 each(
                         READ,
@@ -98,7 +99,8 @@ final class OffsetRules {
     }
 
     /// Of each group in a request for many.
-    private static void topicsOfGroups(CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
+    private static void topicsOfGroups(
+            CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         var changes = new HashMap<String, Consumer<OffsetFetchResponseGroup>>();
         for (OffsetFetchRequestGroup group : request.message().groups()) {
             List<OffsetFetchRequestTopics> topics = group.topics();
@@ -111,7 +113,8 @@ final class OffsetRules {
             }
             List<OffsetFetchResponseTopics> refused = new ArrayList<>();
             topics.removeIf(topic -> {
-                String name = request.topicName(OFFSET_FETCH_IDS_SINCE, topic.topicId(), topic.name());
+                String name =
+                        request.topicName(OFFSET_FETCH_IDS_SINCE, topic.topicId(), topic.name());
                 if (name == null || request.may(DESCRIBE, TOPIC, name)) {
                     return false;
                 }

@@ -14,8 +14,9 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
+
 import dev.odradek.broker.security.acl.Rule.Effect;
-import dev.odradek.controller.TopicNames;
+import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteRecordsRequest;
 import dev.odradek.wire.message.DeleteRecordsResponse;
@@ -37,7 +38,8 @@ final class RecordRules {
     private RecordRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.PRODUCE,
+        table.broker(
+                Apis.PRODUCE,
                 request(WRITE, TRANSACTIONAL_ID, ProduceRequest::transactionalId),
                 eachWithin(
                         WRITE,
@@ -46,25 +48,31 @@ final class RecordRules {
                         (asked, topic) ->
                                 asked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
                         ProduceResponse::responses));
-        // A fetch session reads partitions that its request does not name, so FetchAccess checks each
+        // A fetch session reads partitions that its request does not name, so FetchAccess checks
+        // each
         // partition when it is read.
-        table.broker(Apis.FETCH,
+        table.broker(
+                Apis.FETCH,
                 elsewhere(READ, TOPIC, Effect.EACH),
                 elsewhere(CLUSTER_ACTION, CLUSTER, Effect.EACH));
-        table.broker(Apis.SHARE_FETCH,
+        table.broker(
+                Apis.SHARE_FETCH,
                 request(READ, GROUP, ShareFetchRequest::groupId),
                 elsewhere(READ, TOPIC, Effect.EACH));
-        table.broker(Apis.SHARE_ACKNOWLEDGE,
+        table.broker(
+                Apis.SHARE_ACKNOWLEDGE,
                 request(READ, GROUP, ShareAcknowledgeRequest::groupId),
                 elsewhere(READ, TOPIC, Effect.EACH));
-        table.broker(Apis.LIST_OFFSETS,
+        table.broker(
+                Apis.LIST_OFFSETS,
                 each(
                         DESCRIBE,
                         TOPIC,
                         ListOffsetsRequest::topics,
                         topic -> topic.name(),
                         ListOffsetsResponse::topics));
-        table.broker(Apis.OFFSET_FOR_LEADER_EPOCH,
+        table.broker(
+                Apis.OFFSET_FOR_LEADER_EPOCH,
                 orOnCluster(
                         CLUSTER_ACTION,
                         each(
@@ -73,14 +81,16 @@ final class RecordRules {
                                 OffsetForLeaderEpochRequest::topics,
                                 topic -> topic.topic(),
                                 OffsetForLeaderEpochResponse::topics)));
-        table.broker(Apis.DELETE_RECORDS,
+        table.broker(
+                Apis.DELETE_RECORDS,
                 each(
                         DELETE,
                         TOPIC,
                         DeleteRecordsRequest::topics,
                         topic -> topic.name(),
                         DeleteRecordsResponse::topics));
-        table.broker(Apis.DESCRIBE_PRODUCERS,
+        table.broker(
+                Apis.DESCRIBE_PRODUCERS,
                 each(
                         READ,
                         TOPIC,

@@ -2,6 +2,7 @@ package dev.odradek.broker.security.acl;
 
 import static dev.odradek.broker.dispatch.ListenerRole.BROKER;
 import static dev.odradek.broker.dispatch.ListenerRole.CONTROLLER;
+
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
@@ -26,7 +27,8 @@ final class RuleTable {
     /// Adds an API that controllers handle, whether or not brokers forward it.
     @SafeVarargs
     @SuppressWarnings("varargs")
-    final <Q extends Message, R extends Message> void controller(Api<Q, R> api, Rule<Q, R>... rules) {
+    final <Q extends Message, R extends Message> void controller(
+            Api<Q, R> api, Rule<Q, R>... rules) {
         add(CONTROLLER, api, List.of(rules));
     }
 

@@ -5,7 +5,6 @@ import static dev.odradek.broker.dispatch.ListenerRole.CONTROLLER;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
-import dev.odradek.wire.TopicNames;
 import dev.odradek.wire.codec.Message;
 import java.util.Collections;
 import java.util.List;
@@ -45,8 +44,8 @@ final class Rules {
     /// The rules of an API for the listeners of a role. Empty on a broker that only forwards the
     /// request.
     ///
-    /// @throws IllegalStateException if the table does not have the API, so that it is never open by
-    ///   omission
+    /// @throws IllegalStateException if the table does not have the API, so that it is never open
+    ///   by omission
     @SuppressWarnings("unchecked") // RuleTable accepts only rules of the API's types
     static <Q extends Message, R extends Message> List<Rule<Q, R>> of(
             ListenerRole role, Api<Q, R> api) {

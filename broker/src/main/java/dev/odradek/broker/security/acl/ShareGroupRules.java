@@ -9,28 +9,28 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
 import dev.odradek.wire.message.AlterShareGroupOffsetsResponse;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteShareGroupOffsetsRequest;
 import dev.odradek.wire.message.DeleteShareGroupOffsetsResponse;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
-import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
-import dev.odradek.wire.message.ShareGroupDescribeRequest;
-import dev.odradek.wire.message.ShareGroupDescribeResponse;
-import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
-import java.util.List;
-
-import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
+import dev.odradek.wire.message.ShareGroupDescribeResponse;
 import dev.odradek.wire.message.ShareGroupDescribeResponse.DescribedGroup;
+import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -39,14 +39,16 @@ final class ShareGroupRules {
     private ShareGroupRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.SHARE_GROUP_HEARTBEAT,
+        table.broker(
+                Apis.SHARE_GROUP_HEARTBEAT,
                 request(READ, GROUP, ShareGroupHeartbeatRequest::groupId),
                 Rule.of(
                         DESCRIBE,
                         TOPIC,
                         Effect.REQUEST,
                         q -> ConsumerGroupRules.subscribed(q, q.message().subscribedTopicNames())));
-        table.broker(Apis.SHARE_GROUP_DESCRIBE,
+        table.broker(
+                Apis.SHARE_GROUP_DESCRIBE,
                 each(
                         DESCRIBE,
                         GROUP,
@@ -55,7 +57,8 @@ final class ShareGroupRules {
                         ShareGroupDescribeResponse::groups),
                 Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofShareGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::assigned));
-        table.broker(Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
+        table.broker(
+                Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
                 each(
                         DESCRIBE,
                         GROUP,
@@ -63,7 +66,8 @@ final class ShareGroupRules {
                         group -> group.groupId(),
                         DescribeShareGroupOffsetsResponse::groups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::topicsOfGroups));
-        table.broker(Apis.ALTER_SHARE_GROUP_OFFSETS,
+        table.broker(
+                Apis.ALTER_SHARE_GROUP_OFFSETS,
                 request(READ, GROUP, AlterShareGroupOffsetsRequest::groupId),
                 each(
                         READ,
@@ -71,7 +75,8 @@ final class ShareGroupRules {
                         AlterShareGroupOffsetsRequest::topics,
                         topic -> topic.topicName(),
                         AlterShareGroupOffsetsResponse::responses));
-        table.broker(Apis.DELETE_SHARE_GROUP_OFFSETS,
+        table.broker(
+                Apis.DELETE_SHARE_GROUP_OFFSETS,
                 request(DELETE, GROUP, DeleteShareGroupOffsetsRequest::groupId),
                 each(
                         READ,

@@ -9,18 +9,18 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.StreamsGroupMessages;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupDescribeRequest;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse;
-import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
-import java.util.List;
-
-import dev.odradek.groups.streams.StreamsGroupHeartbeat;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.DescribedGroup;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.Subtopology;
 import dev.odradek.wire.message.StreamsGroupDescribeResponse.TopicInfo;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Rules for streams groups (KIP-1071). Source: Kafka 4.3.1 KafkaApis.
@@ -28,12 +28,14 @@ final class StreamsGroupRules {
     private StreamsGroupRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.STREAMS_GROUP_HEARTBEAT,
+        table.broker(
+                Apis.STREAMS_GROUP_HEARTBEAT,
                 request(READ, GROUP, StreamsGroupHeartbeatRequest::groupId),
                 Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::ofTopology),
                 // Checked by the coordinator, which knows the missing internal topics.
                 orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH)));
-        table.broker(Apis.STREAMS_GROUP_DESCRIBE,
+        table.broker(
+                Apis.STREAMS_GROUP_DESCRIBE,
                 each(
                         DESCRIBE,
                         GROUP,
@@ -48,7 +50,7 @@ final class StreamsGroupRules {
     private static void ofTopology(
             CheckedRequest<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> request) {
         ConsumerGroupRules.subscribed(
-                request, List.copyOf(StreamsGroupHeartbeat.topics(request.message())));
+                request, List.copyOf(StreamsGroupMessages.topics(request.message())));
     }
 
     /// A group is hidden as a whole when its topology has a topic that the client may not know of.

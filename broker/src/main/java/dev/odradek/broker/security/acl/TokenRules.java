@@ -2,32 +2,34 @@ package dev.odradek.broker.security.acl;
 
 import static dev.odradek.metadata.AclOperation.CREATE_TOKENS;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_TOKENS;
 import static dev.odradek.metadata.ResourceType.DELEGATION_TOKEN;
 import static dev.odradek.metadata.ResourceType.USER;
-import dev.odradek.broker.security.acl.Rule.Effect;
-import dev.odradek.wire.message.Apis;
-import org.jspecify.annotations.Nullable;
-import static dev.odradek.metadata.AclOperation.DESCRIBE_TOKENS;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
+import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.controller.TokenControl;
 import dev.odradek.metadata.DelegationToken;
 import dev.odradek.wire.Principal;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateDelegationTokenRequest;
 import dev.odradek.wire.message.CreateDelegationTokenResponse;
 import dev.odradek.wire.message.DescribeDelegationTokenRequest;
 import dev.odradek.wire.message.DescribeDelegationTokenResponse;
+import org.jspecify.annotations.Nullable;
 
 /// Rules for delegation tokens (KIP-48, KIP-373). Users need no permission for their own tokens.
 final class TokenRules {
     private TokenRules() {}
 
     static void addTo(RuleTable table) {
-        table.controller(Apis.CREATE_DELEGATION_TOKEN,
+        table.controller(
+                Apis.CREATE_DELEGATION_TOKEN,
                 Rule.of(CREATE_TOKENS, USER, Effect.REQUEST, TokenRules::create));
         table.controller(Apis.RENEW_DELEGATION_TOKEN);
         table.controller(Apis.EXPIRE_DELEGATION_TOKEN);
-        table.broker(Apis.DESCRIBE_DELEGATION_TOKEN,
+        table.broker(
+                Apis.DESCRIBE_DELEGATION_TOKEN,
                 Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.LEFT_OUT, TokenRules::describe));
     }
 

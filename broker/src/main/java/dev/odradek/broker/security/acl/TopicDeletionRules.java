@@ -5,20 +5,20 @@ import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.TOPIC;
-import dev.odradek.broker.security.acl.Rule.Effect;
-import dev.odradek.wire.message.Apis;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
+import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteTopicsRequest;
 import dev.odradek.wire.message.DeleteTopicsRequest.DeleteTopicState;
 import dev.odradek.wire.message.DeleteTopicsResponse;
 import dev.odradek.wire.message.DeleteTopicsResponse.DeletableTopicResult;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Authorizes DeleteTopics. The controller acts on metadata that is ahead of the published image,
 /// so it receives only topics that the client may delete. Whether a topic exists selects the error
@@ -29,7 +29,8 @@ final class TopicDeletionRules {
     private TopicDeletionRules() {}
 
     static void addTo(RuleTable table) {
-        table.controller(Apis.DELETE_TOPICS,
+        table.controller(
+                Apis.DELETE_TOPICS,
                 orOnCluster(DELETE, elsewhere(DESCRIBE, TOPIC, Effect.EACH)),
                 orOnCluster(
                         DELETE, Rule.of(DELETE, TOPIC, Effect.EACH, TopicDeletionRules::check)));

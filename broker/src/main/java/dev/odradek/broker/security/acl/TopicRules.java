@@ -9,17 +9,15 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreatePartitionsRequest;
 import dev.odradek.wire.message.CreatePartitionsResponse;
 import dev.odradek.wire.message.CreateTopicsRequest;
 import dev.odradek.wire.message.CreateTopicsResponse;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-
-import dev.odradek.broker.security.acl.Action.Purpose;
-import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.CreateTopicsResponse.CreatableTopicResult;
 import dev.odradek.wire.message.DescribeTopicPartitionsRequest;
 import dev.odradek.wire.message.DescribeTopicPartitionsResponse;
@@ -30,10 +28,12 @@ import dev.odradek.wire.message.MetadataResponse;
 import dev.odradek.wire.message.MetadataResponse.MetadataResponseTopic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Rules for describing, creating and expanding topics. A response never reveals whether a topic
 /// exists that the client may not describe.
@@ -44,14 +44,17 @@ final class TopicRules {
     private TopicRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.METADATA,
+        table.broker(
+                Apis.METADATA,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describe),
                 orOnCluster(
                         CREATE, Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse)),
                 Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofMetadata));
-        table.broker(Apis.DESCRIBE_TOPIC_PARTITIONS,
+        table.broker(
+                Apis.DESCRIBE_TOPIC_PARTITIONS,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describePartitions));
-        table.controller(Apis.CREATE_TOPICS,
+        table.controller(
+                Apis.CREATE_TOPICS,
                 orOnCluster(
                         CREATE,
                         eachWithin(
@@ -64,7 +67,8 @@ final class TopicRules {
                                                 : topic.name(),
                                 CreateTopicsResponse::topics)),
                 Rule.of(DESCRIBE_CONFIGS, TOPIC, Effect.LEFT_OUT, TopicRules::describeCreated));
-        table.controller(Apis.CREATE_PARTITIONS,
+        table.controller(
+                Apis.CREATE_PARTITIONS,
                 each(
                         ALTER,
                         TOPIC,
@@ -93,7 +97,8 @@ final class TopicRules {
         }
     }
 
-    private static void createOnFirstUse(CheckedRequest<MetadataRequest, MetadataResponse> request) {
+    private static void createOnFirstUse(
+            CheckedRequest<MetadataRequest, MetadataResponse> request) {
         List<MetadataRequestTopic> topics = request.message().topics();
         boolean isCreated =
                 request.cluster().createsTopics()
@@ -196,7 +201,8 @@ final class TopicRules {
     // CreateTopics.
 
     /// Who may create a topic need not see its configs.
-    private static void describeCreated(CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
+    private static void describeCreated(
+            CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
         request.onResponse(response -> {
             for (CreatableTopicResult topic : response.topics()) {
                 if (topic.errorCode() == REFUSED) {

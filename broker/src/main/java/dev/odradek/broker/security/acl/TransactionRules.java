@@ -18,36 +18,36 @@ import static dev.odradek.metadata.ResourceType.CLUSTER;
 import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 import static dev.odradek.metadata.ResourceType.TRANSACTIONAL_ID;
+import static dev.odradek.wire.AddPartitionsToTxnMessages.FROM_BROKERS_SINCE;
+
+import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.broker.security.acl.Rule.Effect;
+import dev.odradek.wire.AddPartitionsToTxnMessages;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddPartitionsToTxnRequest;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
+import dev.odradek.wire.message.AddPartitionsToTxnResponse;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeTransactionsRequest;
 import dev.odradek.wire.message.DescribeTransactionsResponse;
 import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.InitProducerIdRequest;
+import dev.odradek.wire.message.InitProducerIdResponse;
 import dev.odradek.wire.message.ListTransactionsResponse;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 import dev.odradek.wire.message.TxnOffsetCommitResponse;
-
-import dev.odradek.broker.security.acl.Action.Purpose;
-import dev.odradek.groups.transaction.AddPartitionsToTxn;
-import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.InternalTopics;
-import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
-import dev.odradek.wire.message.AddPartitionsToTxnResponse;
-import dev.odradek.wire.message.InitProducerIdResponse;
 import java.util.HashSet;
 import java.util.Set;
 
 /// Rules for idempotent producers and transactions.
 final class TransactionRules {
-    private static final int FROM_BROKERS_SINCE = 4;
-
     private TransactionRules() {}
 
     static void addTo(RuleTable table) {
-        table.broker(Apis.INIT_PRODUCER_ID,
+        table.broker(
+                Apis.INIT_PRODUCER_ID,
                 request(WRITE, TRANSACTIONAL_ID, InitProducerIdRequest::transactionalId),
                 request(
                         TWO_PHASE_COMMIT,
@@ -60,7 +60,8 @@ final class TransactionRules {
                                 TOPIC,
                                 Effect.REQUEST,
                                 TransactionRules::idempotentProducer)));
-        table.broker(Apis.ADD_PARTITIONS_TO_TXN,
+        table.broker(
+                Apis.ADD_PARTITIONS_TO_TXN,
                 before(
                         FROM_BROKERS_SINCE,
                         request(
@@ -71,10 +72,12 @@ final class TransactionRules {
                         FROM_BROKERS_SINCE,
                         Rule.of(WRITE, TOPIC, Effect.EACH, TransactionRules::addPartitions)),
                 since(FROM_BROKERS_SINCE, cluster(CLUSTER_ACTION)));
-        table.broker(Apis.ADD_OFFSETS_TO_TXN,
+        table.broker(
+                Apis.ADD_OFFSETS_TO_TXN,
                 request(WRITE, TRANSACTIONAL_ID, AddOffsetsToTxnRequest::transactionalId),
                 request(READ, GROUP, AddOffsetsToTxnRequest::groupId));
-        table.broker(Apis.TXN_OFFSET_COMMIT,
+        table.broker(
+                Apis.TXN_OFFSET_COMMIT,
                 request(WRITE, TRANSACTIONAL_ID, TxnOffsetCommitRequest::transactionalId),
                 request(READ, GROUP, TxnOffsetCommitRequest::groupId),
                 each(
@@ -83,9 +86,11 @@ final class TransactionRules {
                         TxnOffsetCommitRequest::topics,
                         topic -> topic.name(),
                         TxnOffsetCommitResponse::topics));
-        table.broker(Apis.END_TXN, request(WRITE, TRANSACTIONAL_ID, EndTxnRequest::transactionalId));
+        table.broker(
+                Apis.END_TXN, request(WRITE, TRANSACTIONAL_ID, EndTxnRequest::transactionalId));
         table.broker(Apis.WRITE_TXN_MARKERS, orOnCluster(ALTER, cluster(CLUSTER_ACTION)));
-        table.broker(Apis.DESCRIBE_TRANSACTIONS,
+        table.broker(
+                Apis.DESCRIBE_TRANSACTIONS,
                 each(
                         DESCRIBE,
                         TRANSACTIONAL_ID,
@@ -93,7 +98,8 @@ final class TransactionRules {
                         id -> id,
                         DescribeTransactionsResponse::transactionStates),
                 Rule.of(DESCRIBE, TOPIC, Effect.LEFT_OUT, TransactionRules::describedTopics));
-        table.broker(Apis.LIST_TRANSACTIONS,
+        table.broker(
+                Apis.LIST_TRANSACTIONS,
                 leftOut(
                         DESCRIBE,
                         TRANSACTIONAL_ID,
@@ -124,7 +130,7 @@ final class TransactionRules {
         }
         var topics = request.cluster().image().topics();
         request.answerWith(
-                AddPartitionsToTxn.response(
+                AddPartitionsToTxnMessages.response(
                         request.message(),
                         request.version(),
                         partition -> {
