@@ -14,12 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Two live processes with one `node.id`, each with a directory and ports of its own: the
 /// controller refuses the second for as long as the first lives, and then gives it the first one's
 /// place.
+@Tag("long")
 class DuplicateBrokerIdIT {
     private static final int BROKER_ID = 3;
     private static final int SESSION_MS = 6_000;

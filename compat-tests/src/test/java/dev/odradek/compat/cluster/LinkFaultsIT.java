@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The links between three nodes are slow, cut, or carry one way only, while stock clients reach
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dodradek.crash.rounds=30` for more rounds than a few, `-Dseed=` for the same ones again,
 /// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+@Tag("long")
 class LinkFaultsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);

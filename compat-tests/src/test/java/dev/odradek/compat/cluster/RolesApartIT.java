@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,10 +28,21 @@ class RolesApartIT {
     private static final int CONTROLLERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @ParameterizedTest
-    @EnumSource(Shape.Voters.class)
+    @Test
     @Timeout(300)
-    void threeControllersServeABroker(Shape.Voters voters) throws IOException {
+    void joiningControllersServeABroker() throws IOException {
+        serveBrokerAndLoseLeader(Shape.Voters.JOINING);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"STATIC", "DYNAMIC"})
+    @Timeout(300)
+    void initialControllersServeABroker(Shape.Voters voters) throws IOException {
+        serveBrokerAndLoseLeader(voters);
+    }
+
+    private static void serveBrokerAndLoseLeader(Shape.Voters voters) throws IOException {
         String name = voters.name().toLowerCase(Locale.ROOT);
         Shape shape = Shape.apart(CONTROLLERS, 1).with(voters);
         try (var cluster = Cluster.create("roles-apart-" + name, shape, Map.of())) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stock share consumers process all that is written, while members of their group and nodes are
@@ -42,6 +43,7 @@ class ShareGroupsIT {
     }
 
     /// State that one kind keeps is read by leaders of the other.
+    @Tag("long")
     @Test
     void theGroupLivesOnNodesOfBothKinds() {
         goThrough("mixed-share-groups", Math.ceilDiv(ROUNDS, 2), KIND, Node.Kind.KAFKA, KIND);

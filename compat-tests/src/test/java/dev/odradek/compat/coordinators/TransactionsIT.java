@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -58,6 +59,7 @@ class TransactionsIT {
         copy("transactions", this::kills, KIND);
     }
 
+    @Tag("long")
     @Test
     void aCopyEqualsTheOriginalBesideKafkaNodes() {
         copy("transactions-mixed", this::kills, KIND, Kind.KAFKA, KIND);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dodradek.crash.cuts=20` for more cuts than a few, `-Dseed=` for the same moments again,
 /// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
 @Tag("alone")
+@Tag("long")
 class PowerCutClusterIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int CUTS = Integer.getInteger("odradek.crash.cuts", 1);

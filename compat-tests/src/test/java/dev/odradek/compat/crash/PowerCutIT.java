@@ -21,8 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /// The power of the disk is cut while stock producers write: an ext4 file system on a loop device
 /// is shut down without a flush of its journal, the broker killed, the file system mounted again.
@@ -54,9 +53,29 @@ class PowerCutIT {
 
     private final Random random = new Random(SEED);
 
-    @ParameterizedTest
-    @EnumSource
-    void nothingAcknowledgedIsLostWhereEachMessageIsFlushed(Node.Kind kind) {
+    @Test
+    void nothingAcknowledgedIsLostWhereEachMessageIsFlushed() {
+        cutWithFlushes(Node.Kind.ODRADEK);
+    }
+
+    @Test
+    void aPowerCutTakesTheLatestRecordsAndNoOthers() {
+        cutWithoutFlushes(Node.Kind.ODRADEK);
+    }
+
+    @Tag("long")
+    @Test
+    void kafkaLosesNothingWhereEachMessageIsFlushed() {
+        cutWithFlushes(Node.Kind.KAFKA);
+    }
+
+    @Tag("long")
+    @Test
+    void kafkaLosesItsLatestRecordsAndNoOthers() {
+        cutWithoutFlushes(Node.Kind.KAFKA);
+    }
+
+    private void cutWithFlushes(Node.Kind kind) {
         int cuts = cuts(kind);
         System.out.println("power cuts of " + kind + " with -Dseed=" + SEED);
         List<Writer> writers = new ArrayList<>();
@@ -99,9 +118,7 @@ class PowerCutIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aPowerCutTakesTheLatestRecordsAndNoOthers(Node.Kind kind) {
+    private void cutWithoutFlushes(Node.Kind kind) {
         int cuts = cuts(kind);
         System.out.println("power cuts of " + kind + " with -Dseed=" + SEED);
         String name = "unflushed-" + kind.name().toLowerCase(Locale.ROOT);

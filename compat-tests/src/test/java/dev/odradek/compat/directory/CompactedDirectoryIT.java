@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,9 +28,25 @@ class CompactedDirectoryIT {
         KILLED
     }
 
+    @Test
+    void kafkaServesAndCompactsLogsCompactedByOdradek() {
+        compactInTurn(Node.Kind.ODRADEK, Leave.CLEANLY);
+    }
+
+    @Tag("long")
+    @Test
+    void odradekRecoversAndCompactsLogsCompactedByKafka() {
+        compactInTurn(Node.Kind.KAFKA, Leave.KILLED);
+    }
+
+    @EnabledIfSystemProperty(named = "odradek.compat.all", matches = "true")
     @ParameterizedTest
-    @CsvSource({"ODRADEK,CLEANLY", "KAFKA,KILLED"})
-    void whatOneCompactedTheOtherServesAndGoesOnWith(Node.Kind compactor, Leave leave) {
+    @CsvSource({"ODRADEK,KILLED", "KAFKA,CLEANLY"})
+    void compactedLogsSurviveTheOtherKindOfShutdown(Node.Kind compactor, Leave leave) {
+        compactInTurn(compactor, leave);
+    }
+
+    private static void compactInTurn(Node.Kind compactor, Leave leave) {
         Node.Kind first = served(compactor);
         Node.Kind second =
                 served(compactor == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
@@ -59,14 +77,6 @@ class CompactedDirectoryIT {
             node.stop();
             dumpAll(node);
         }
-    }
-
-    /// Above each server already takes over from the other in both ways.
-    @EnabledIfSystemProperty(named = "odradek.compat.all", matches = "true")
-    @ParameterizedTest
-    @CsvSource({"ODRADEK,KILLED", "KAFKA,CLEANLY"})
-    void whoeverCompactsFirst(Node.Kind compactor, Leave leave) {
-        whatOneCompactedTheOtherServesAndGoesOnWith(compactor, leave);
     }
 
     /// Apache Kafka's dump tool finds every batch valid and every index true.

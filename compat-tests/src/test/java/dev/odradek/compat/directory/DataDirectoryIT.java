@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.compat.harness.Node;
 import java.util.Locale;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A data directory goes from one server to the other and back, and nothing changes that a client
 /// can see. One server fills it, the other has formatted it. In a run about Apache Kafka itself
@@ -20,9 +20,25 @@ class DataDirectoryIT {
         KILLED
     }
 
+    @Test
+    void kafkaDirectorySurvivesRoundTripWithKills() {
+        roundTrip(Node.Kind.KAFKA, Leave.KILLED);
+    }
+
+    @Tag("long")
     @ParameterizedTest
-    @CsvSource({"ODRADEK,CLEANLY", "KAFKA,CLEANLY", "KAFKA,KILLED"})
-    void aDirectoryGoesThereAndBack(Node.Kind filler, Leave leave) {
+    @EnumSource
+    void directorySurvivesRoundTripWithCleanShutdowns(Node.Kind filler) {
+        roundTrip(filler, Leave.CLEANLY);
+    }
+
+    @Tag("long")
+    @Test
+    void odradekDirectorySurvivesRoundTripWithKills() {
+        roundTrip(Node.Kind.ODRADEK, Leave.KILLED);
+    }
+
+    private static void roundTrip(Node.Kind filler, Leave leave) {
         Node.Kind first = served(filler);
         Node.Kind second = served(other(filler));
         String name = "directory-" + filler + "-" + leave;
@@ -46,13 +62,6 @@ class DataDirectoryIT {
             }
             node.stop();
         }
-    }
-
-    /// Above each server already takes over from the other in both ways.
-    @EnabledIfSystemProperty(named = "odradek.compat.all", matches = "true")
-    @Test
-    void aDirectoryThatOdradekFilledOutlivesKills() {
-        aDirectoryGoesThereAndBack(Node.Kind.ODRADEK, Leave.KILLED);
     }
 
     private static Node leave(Node node, Leave leave) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Apache Kafka's dump tool reads every file of a data directory without complaint.
@@ -39,6 +40,7 @@ class DumpLogIT {
     }
 
     /// Whoever recovers builds the indexes again, that of aborted transactions too.
+    @Tag("long")
     @Test
     void everyFileOfKafkasIsReadWithoutComplaintAfterRecovery() {
         try (Node node = Node.create("dump-log-of-kafka", FilledDirectory.settings())) {

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Apache Kafka's own test of compaction, `LogCompactionTester`, passes, and something was
 /// compacted.
+@Tag("long")
 class LogCompactionTesterIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final Pattern REDUCTION = Pattern.compile("consumed \\(([0-9.]+)% reduction\\)");

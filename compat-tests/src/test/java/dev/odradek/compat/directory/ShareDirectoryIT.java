@@ -17,8 +17,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// A share group goes on in a directory that another server left, whose members had finished some
 /// of their records. In a run about Apache Kafka itself both servers are Apache Kafka.
@@ -28,9 +28,18 @@ class ShareDirectoryIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
 
-    @ParameterizedTest
-    @EnumSource(Node.Kind.class)
-    void aShareGroupGoesOnWhereItWas(Node.Kind filler) throws Exception {
+    @Test
+    void shareGroupResumesInKafkaDirectory() throws Exception {
+        roundTrip(Node.Kind.KAFKA);
+    }
+
+    @Tag("long")
+    @Test
+    void shareGroupResumesInOdradekDirectory() throws Exception {
+        roundTrip(Node.Kind.ODRADEK);
+    }
+
+    private static void roundTrip(Node.Kind filler) throws Exception {
         Node.Kind first = served(filler);
         Node.Kind second = served(filler == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
         try (Node node = Node.create("share-directory-" + filler.ordinal(), Map.of())) {

@@ -99,6 +99,7 @@ class FullDiskIT {
     }
 
     /// The first group finds no room for the topic of groups; nothing but space is to be needed.
+    @Tag("long")
     @Test
     void groupsAreServedAsSoonAsThereIsRoomForTheirTopic() throws Exception {
         Path metadata = Home.work().resolve("full-disk-metadata");

@@ -32,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -112,6 +113,7 @@ class MovedLogIT {
 
     /// With one request at a time on the way: what a broker knows of the others it may forget when
     /// it is killed right behind a roll, wherever the log lies.
+    @Tag("long")
     @Test
     void killsInTheMiddleOfMovesLoseNothing() throws Exception {
         Folders.deleteTree(first);
@@ -224,6 +226,7 @@ class MovedLogIT {
     }
 
     /// A move that one broker has begun the other one ends.
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Node.Kind.class)
     void aMoveGoesOnWhereTheOtherBrokerLeftIt(Node.Kind begins) throws Exception {

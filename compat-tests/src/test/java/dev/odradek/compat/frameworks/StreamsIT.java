@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Applications of Kafka Streams with `exactly_once_v2` and a store: neither their output nor their
@@ -39,6 +40,7 @@ class StreamsIT {
                     "group.streams.heartbeat.interval.ms", "500",
                     "group.streams.num.standby.replicas", "1");
 
+    @Tag("long")
     @Test
     void anApplicationCountsEachRecordOnceAcrossKills() {
         try (Node node = Node.create("streams", Map.of())) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Odradek and Apache Kafka in one cluster, in either role, under stock clients while nodes of both
@@ -43,6 +44,7 @@ class MixedClusterIT {
                     "metadata.max.retention.ms", "10000",
                     "replica.lag.time.max.ms", "2000");
 
+    @Tag("long")
     @Test
     void anOdradekBrokerLivesUnderKafkaControllers() {
         goThrough(
@@ -54,6 +56,7 @@ class MixedClusterIT {
                 Kind.KAFKA);
     }
 
+    @Tag("long")
     @Test
     void kafkaBrokersLiveUnderAnOdradekController() {
         goThrough(
@@ -72,6 +75,7 @@ class MixedClusterIT {
 
     /// Neither of two voters is elected without the other, so the one that has lost its log must
     /// follow the other, and begins with a snapshot.
+    @Tag("long")
     @Test
     void votersLoadEachOthersSnapshots() {
         Map<String, String> settings =

@@ -24,11 +24,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// An Apache Kafka broker serves a share group, whose state is on another broker: the one under
 /// test and Apache Kafka in turn, on the same directory.
+@Tag("long")
 class MixedShareStateIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";

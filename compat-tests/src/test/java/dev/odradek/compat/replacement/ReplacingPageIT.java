@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Stock clients live through all of it: producers, a reader, a classic consumer group, and one
 /// that makes topics and changes settings. The seed draws how the controllers know each other;
 /// `-Dodradek.compat.all=true` for each way, with controllers apart from brokers too.
+@Tag("long")
 class ReplacingPageIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final boolean ALL = Boolean.getBoolean("odradek.compat.all");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 /// heap. `-Dodradek.compat.partitions=20000` for the full number; of more than that most stay
 /// empty.
 @Tag("alone")
+@Tag("long")
 class ManyPartitionsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = Integer.getInteger("odradek.compat.partitions", 5_000);

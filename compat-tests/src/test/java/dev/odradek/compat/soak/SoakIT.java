@@ -8,6 +8,7 @@ import dev.odradek.compat.traffic.Writers;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 /// round every 30 seconds; from 15 minutes on, it also asserts that memory, threads and open files
 /// stay flat. `-Dseed=` selects the schedule of faults.
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class SoakIT {
     private static final Duration LENGTH =
             Duration.ofMinutes(Integer.getInteger("odradek.soak.minutes", 0));
