@@ -12,11 +12,11 @@
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
 #   bin/odradek-simulate.sh --quorum FROM COUNT     metadata quorums alone, which is faster
-#   bin/odradek-simulate.sh --bugs                  searches the planted bugs that their recorded seeds no longer find
-#   bin/odradek-simulate.sh --bugs NAME...          searches these, whatever is recorded
+#   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each from its recorded seed on
+#   bin/odradek-simulate.sh --bugs NAME...          searches for these
 #   bin/odradek-simulate.sh --quorum --bugs ...     the same in quorums
 #
-# The last three write sim/planted-bugs.md.
+# The last three are described in sim/planted-bugs.md.
 #
 # SIMULATE_OPTS=-Dtrace=true tells what happens in a seed, -Dall=true goes on after one that fails.
 # See docs/testing.md.
@@ -39,12 +39,12 @@ jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
 module=broker
 package=dev.odradek.broker.simulation
 main=SimulateClusters
-bugs=SimulatePlantedFaults
+bugs=PlantedClusterBugsTest
 if [ "${1:-}" = --quorum ]; then
     module=raft
     package=dev.odradek.raft.simulation
     main=SimulateQuorums
-    bugs=SimulatePlantedQuorumFaults
+    bugs=PlantedQuorumBugsTest
     shift
 elif [ "${1:-}" = --transactions ]; then
     SIMULATE_OPTS="-Dtransactions=true ${SIMULATE_OPTS:-}"
@@ -76,10 +76,10 @@ if [ "$1" = --bugs ]; then
     shift
     main=$bugs
     set -- search "$@"
-    printf 'Premain-Class: dev.odradek.sim.Planting\nCan-Redefine-Classes: true\n' >"$module/target/planting.mf"
+    printf 'Premain-Class: dev.odradek.sim.planted.Planting\nCan-Redefine-Classes: true\n' >"$module/target/planting.mf"
     "$jdk/bin/jar" --create --file "$module/target/planting.jar" \
         --manifest "$module/target/planting.mf"
-    agent=("-javaagent:$module/target/planting.jar")
+    agent=("-javaagent:$module/target/planting.jar" -Djava.util.logging.config.file=/dev/null)
 fi
 # shellcheck disable=SC2086
 exec "$jdk/bin/java" -XX:+UseSerialGC -Xmx2g --enable-native-access=ALL-UNNAMED \

@@ -151,9 +151,6 @@ record ArchitectureRules(String root) {
                     Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
-                    // Draws the planted bugs that a test searches afresh.
-                    "sim.PlantedRuns",
-                    Set.of(java.util.Random.class),
                     // A client of the node, played once by the build.
                     "broker.training.TrainingTraffic",
                     Set.of(System.class));
@@ -324,11 +321,8 @@ record ArchitectureRules(String root) {
                                                         "broker.training",
                                                         // reads Kafka's definitions in the build
                                                         "wire.generator"))))
-                        // hands the JVM the agent that plants bugs
-                        .and(not(exactly("sim.Planting")))
-                        // tell what finds them, and which tests there are
-                        .and(not(exactly("sim.PlantedTable")))
-                        .and(not(exactly("sim.UnitTests")))
+                        // starts a JVM that plants bugs, and lists test classes
+                        .and(not(resideIn(List.of("sim.planted"))))
                         // the JDK's HTTPS client takes its TLS settings as a socket factory
                         .and(not(exactly("broker.security.tls.ClientSockets")))
                         .should()

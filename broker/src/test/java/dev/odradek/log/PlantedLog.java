@@ -5,7 +5,7 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.producer.SequenceRange;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedLog {
     private PlantedLog() {}
 

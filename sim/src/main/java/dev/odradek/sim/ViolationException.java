@@ -16,6 +16,13 @@ public final class ViolationException extends RuntimeException {
         this.invariant = invariant;
     }
 
+    /// A violation that an assertion or an exception has revealed.
+    public static ViolationException causedBy(String invariant, Throwable cause) {
+        var violation = new ViolationException(invariant, "%s", cause.getMessage());
+        violation.initCause(cause);
+        return violation;
+    }
+
     public String invariant() {
         return invariant;
     }

@@ -2,7 +2,7 @@ package dev.odradek.broker.partition;
 
 import java.util.List;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedPartition {
     private PlantedPartition() {}
 

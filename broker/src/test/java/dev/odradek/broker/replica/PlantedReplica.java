@@ -8,7 +8,7 @@ import dev.odradek.wire.message.FetchResponse.PartitionData;
 import io.netty.buffer.Unpooled;
 import java.lang.reflect.Method;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedReplica {
     private PlantedReplica() {}
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The methods that [PlantedSlowFaults] call instead of the right ones.
+/// The methods that [PlantedSlowBugs] call instead of the right ones.
 public final class PlantedWaits {
     // A node creates the pools of its directories one after the other.
     private static @Nullable WorkerPool firstBackgroundPool;

@@ -1,6 +1,6 @@
 package dev.odradek.groups.streams;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 final class PlantedTasks {
     private PlantedTasks() {}
 

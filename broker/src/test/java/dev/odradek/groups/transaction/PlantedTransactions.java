@@ -4,7 +4,7 @@ import dev.odradek.groups.shard.CommitCallback;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedTransactions {
     private PlantedTransactions() {}
 

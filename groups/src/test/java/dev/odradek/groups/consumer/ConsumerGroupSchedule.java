@@ -3,6 +3,7 @@ package dev.odradek.groups.consumer;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.Reply;
 import dev.odradek.groups.ScenarioTopics;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
@@ -38,15 +39,6 @@ final class ConsumerGroupSchedule {
         ANSWERED_ONCE,
         /// Once faults end, the group is stable and reads everything within [#SETTLE_MS].
         SETTLES
-    }
-
-    /// A law that does not hold.
-    static final class BrokenLawException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        BrokenLawException(Law law, String how) {
-            super(law + ": " + how);
-        }
     }
 
     private static final int REBALANCE_MS = 20_000;
@@ -440,8 +432,6 @@ final class ConsumerGroupSchedule {
     }
 
     private static void demand(Law law, boolean holds, String how) {
-        if (!holds) {
-            throw new BrokenLawException(law, how);
-        }
+        ViolationException.check(holds, law.name(), "%s", how);
     }
 }

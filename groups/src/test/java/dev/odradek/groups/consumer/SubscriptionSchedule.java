@@ -1,8 +1,8 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.consumer.ConsumerGroupSchedule.BrokenLawException;
 import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.Uuid;
@@ -222,7 +222,8 @@ final class SubscriptionSchedule {
                         .sorted()
                         .toList();
         if (!owned.equals(List.copyOf(subscribed))) {
-            throw new BrokenLawException(Law.SETTLES, owned + " are owned of " + subscribed);
+            throw new ViolationException(
+                    Law.SETTLES.name(), "%s are owned of %s", owned, subscribed);
         }
     }
 }

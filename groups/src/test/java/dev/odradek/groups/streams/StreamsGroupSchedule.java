@@ -2,6 +2,7 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
@@ -33,15 +34,6 @@ final class StreamsGroupSchedule {
         /// Once faults end, the group is stable within [#SETTLE_MS], somebody works on each task,
         /// and another process has a standby.
         SETTLES
-    }
-
-    /// A law that does not hold.
-    static final class BrokenLawException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        BrokenLawException(Law law, String how) {
-            super(law + ": " + how);
-        }
     }
 
     private static final int PARTITIONS = 5;
@@ -331,8 +323,6 @@ final class StreamsGroupSchedule {
     }
 
     private static void demand(Law law, boolean holds, String how) {
-        if (!holds) {
-            throw new BrokenLawException(law, how);
-        }
+        ViolationException.check(holds, law.name(), "%s", how);
     }
 }

@@ -2,6 +2,7 @@ package dev.odradek.log.node;
 
 import dev.odradek.log.LogOffsets;
 import dev.odradek.log.epoch.EpochEntry;
+import dev.odradek.sim.ViolationException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -302,8 +303,8 @@ final class LogModel {
     /// @param durableBelow what the log says is on the device
     /// @param checkedStart whether the file system keeps the order of directory changes, so that
     ///   deleted records must not come back
-    /// @return what is wrong with it; null when nothing is
-    @Nullable String recovered(
+    /// @throws ViolationException if the model does not allow it
+    void recovered(
             List<ModelBatch> found,
             LogOffsets offsets,
             boolean powerCut,
@@ -328,23 +329,16 @@ final class LogModel {
             }
         }
         if (matched == null) {
-            return wrong;
+            LogInvariant broken =
+                    offsets.logEndOffset() < endAtLeast(current, powerCut)
+                            ? LogInvariant.FLUSHED_RECORDS_KEPT
+                            : LogInvariant.RECOVERED_RECORDS_MATCH;
+            throw new ViolationException(broken.name(), "the recovered log %s", wrong);
         }
+        checkRecoveredOffsets(offsets, checkedStart);
         long foundEnd = offsets.logEndOffset();
         long foundStart = offsets.logStartOffset();
-        if (checkedStart && foundStart < Math.min(startAtLeast, foundEnd)) {
-            return "starts at " + foundStart + ", before its checkpointed start " + startAtLeast;
-        }
         long high = offsets.highWatermark();
-        if (high < Math.min(highWatermarkAtLeast, foundEnd)) {
-            return "high watermark " + high + ", " + highWatermarkAtLeast + " was checkpointed";
-        }
-        if (high > Math.max(highWatermarkAtMost, foundStart)) {
-            return "high watermark " + high + " was never reached, " + highWatermarkAtMost + " was";
-        }
-        if (high < foundStart || high > foundEnd) {
-            return "high watermark " + high + " is not within " + offsets;
-        }
         if (powerCut) {
             earlier.clear();
         } else if (!matched.equals(current)) {
@@ -383,7 +377,24 @@ final class LogModel {
         // What followed a lost truncation may be lost with it.
         startAtLeast = Math.min(startAtLeast, foundStart);
         highWatermarkAtLeast = Math.min(highWatermarkAtLeast, high);
-        return null;
+    }
+
+    private void checkRecoveredOffsets(LogOffsets offsets, boolean checkedStart) {
+        long foundEnd = offsets.logEndOffset();
+        long foundStart = offsets.logStartOffset();
+        LogInvariant.LOG_START_KEPT.check(
+                !checkedStart || foundStart >= Math.min(startAtLeast, foundEnd),
+                "recovered %s, but the start offset %d was checkpointed",
+                offsets,
+                startAtLeast);
+        long lowest = Math.max(foundStart, Math.min(highWatermarkAtLeast, foundEnd));
+        long highest = Math.min(foundEnd, Math.max(highWatermarkAtMost, foundStart));
+        LogInvariant.HIGH_WATERMARK_KEPT.check(
+                lowest <= offsets.highWatermark() && offsets.highWatermark() <= highest,
+                "recovered %s, but the high watermark must be between %d and %d",
+                offsets,
+                lowest,
+                highest);
     }
 
     private @Nullable String differsAsCleaned(
@@ -423,18 +434,24 @@ final class LogModel {
         return compacts && powerCut && batch.nextOffset() > version.promised;
     }
 
+    /// The offset below which no record of this version may be lost.
+    private long endAtLeast(Version version, boolean powerCut) {
+        long safe = powerCut ? version.promised : version.certain;
+        if (!compacts) {
+            return safe;
+        }
+        // A truncation into a hole leaves an end offset that no batch shows.
+        long last = 0;
+        for (ModelBatch batch : version.batches) {
+            last = batch.baseOffset() < safe ? batch.nextOffset() : last;
+        }
+        return Math.min(safe, last);
+    }
+
     private @Nullable String areWrong(LogOffsets offsets, Version version, boolean powerCut) {
         long foundStart = offsets.logStartOffset();
         long foundEnd = offsets.logEndOffset();
-        long endAtLeast = powerCut ? version.promised : version.certain;
-        if (compacts) {
-            // A truncation into a hole leaves an end that no batch tells of.
-            long last = 0;
-            for (ModelBatch batch : version.batches) {
-                last = batch.baseOffset() < endAtLeast ? batch.nextOffset() : last;
-            }
-            endAtLeast = Math.min(endAtLeast, last);
-        }
+        long endAtLeast = endAtLeast(version, powerCut);
         if (foundEnd < endAtLeast) {
             return "ends at " + foundEnd + ", before " + endAtLeast + ", up to where all was safe";
         }

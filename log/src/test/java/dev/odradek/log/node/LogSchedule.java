@@ -1,5 +1,13 @@
 package dev.odradek.log.node;
 
+import static dev.odradek.log.node.LogInvariant.ABORTED_TRANSACTIONS_MATCH;
+import static dev.odradek.log.node.LogInvariant.COMPACTION_CORRECT;
+import static dev.odradek.log.node.LogInvariant.CONTENT_MATCHES;
+import static dev.odradek.log.node.LogInvariant.EPOCHS_MATCH;
+import static dev.odradek.log.node.LogInvariant.FLUSHED_LOG_KEPT;
+import static dev.odradek.log.node.LogInvariant.LOOKUPS_MATCH;
+import static dev.odradek.log.node.LogInvariant.PRODUCERS_MATCH;
+import static dev.odradek.log.node.LogInvariant.RECOVERY_REPEATABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.log.ActiveProducer;
@@ -155,7 +163,7 @@ final class LogSchedule {
             case 48 -> attempt("new epoch", this::assignEpoch);
             case 49, 50, 51 -> attempt("truncate", this::truncate);
             case 52 -> attempt("restart the log", this::truncateFully);
-            case 53 -> attempt("retry", this::retry);
+            case 53 -> attempt("retry", () -> PRODUCERS_MATCH.check(this::retry));
             case 54, 55 -> attempt("look", this::checkLookups);
             case 56 -> attempt("stop", this::stopCleanly);
             case 57 -> restart(false);
@@ -386,7 +394,8 @@ final class LogSchedule {
         }
         if (log.failure() == null) {
             String wrong = model.cleaned(content());
-            assertThat(wrong).as("%s after %d cleanings", log, cleanings).isNull();
+            COMPACTION_CORRECT.check(
+                    wrong == null, "%s after %d cleanings %s", log, cleanings, wrong);
             checkCleanedOffset();
         }
     }
@@ -398,8 +407,8 @@ final class LogSchedule {
                         .get(SimulatedNode.ORDERS);
         if (cleanedUpTo != null) {
             // What had been deleted was not cleaned any more, and may have come back.
-            assertThat(ModelCleaning.isDirty(model.startReached(), cleanedUpTo, content()))
-                    .isNull();
+            String dirty = ModelCleaning.isDirty(model.startReached(), cleanedUpTo, content());
+            COMPACTION_CORRECT.check(dirty == null, "%s", dirty);
         }
     }
 
@@ -528,7 +537,7 @@ final class LogSchedule {
                     .as("broker epoch of the clean stop")
                     .isIn((long) epoch, -1L);
             if (random.nextInt(3) == 0) {
-                checkManifest();
+                RECOVERY_REPEATABLE.check(this::checkManifest);
             }
         }
     }
@@ -564,7 +573,7 @@ final class LogSchedule {
         end(cut);
         start(cut);
         if (random.nextInt(3) == 0) {
-            checkSecondRecovery();
+            RECOVERY_REPEATABLE.check(this::checkSecondRecovery);
         }
     }
 
@@ -592,9 +601,7 @@ final class LogSchedule {
                 PartitionLog found = node.boot();
                 disk.crashNever();
                 if (found == null || !isOfThisTopic(found)) {
-                    assertThat(maybeGone || (powerCut && !rooted))
-                            .as("the log may be gone")
-                            .isTrue();
+                    FLUSHED_LOG_KEPT.check(maybeGone || (powerCut && !rooted), "the log is lost");
                     if (found != null) {
                         node.directories.setAside(SimulatedNode.ORDERS);
                     }
@@ -623,15 +630,12 @@ final class LogSchedule {
     }
 
     private void found(boolean powerCut) {
-        List<ModelBatch> batches = content();
-        String wrong =
-                model.recovered(
-                        batches,
-                        log.offsets(),
-                        powerCut,
-                        log.recoveryPoint(),
-                        order == MetadataOrder.JOURNALLED);
-        assertThat(wrong).as("%s after recovery, %s", log, batches).isNull();
+        model.recovered(
+                content(),
+                log.offsets(),
+                powerCut,
+                log.recoveryPoint(),
+                order == MetadataOrder.JOURNALLED);
         checkAll();
         try {
             checkCleanedOffset();
@@ -654,7 +658,7 @@ final class LogSchedule {
         assertThat(startEndAndHighWatermark())
                 .as("offsets after a second recovery")
                 .isEqualTo(offsets);
-        checkProducers();
+        PRODUCERS_MATCH.check(this::checkProducers);
         if (!cut) {
             // Without it: of producers whose records were deleted only a snapshot knew.
             assertThat(new TreeSet<>(log.activeProducers().stream().map(Object::toString).toList()))
@@ -686,6 +690,12 @@ final class LogSchedule {
     }
 
     private void checkContent() {
+        CONTENT_MATCHES.check(this::checkRecords);
+        EPOCHS_MATCH.check(this::checkEpochs);
+        PRODUCERS_MATCH.check(this::checkProducers);
+    }
+
+    private void checkRecords() {
         assertThat(log.logStartOffset()).as("log start").isEqualTo(model.start());
         assertThat(log.logEndOffset()).as("log end").isEqualTo(model.end());
         assertThat(log.highWatermark()).as("high watermark").isEqualTo(model.highWatermark());
@@ -694,11 +704,13 @@ final class LogSchedule {
                         .filter(batch -> batch.nextOffset() > model.start())
                         .toList();
         assertThat(content()).as("content").isEqualTo(expected);
+    }
+
+    private void checkEpochs() {
         List<EpochEntry> epochs = epochs();
         assertThat(model.areEpochs(epochs))
                 .as("leader epochs %s, from the batches %s", epochs, model.epochs(model.start()))
                 .isTrue();
-        checkProducers();
     }
 
     /// Without one in which nothing was written.
@@ -767,10 +779,11 @@ final class LogSchedule {
 
     private void checkLookups() {
         for (int i = 0; i < 5 && model.start() < model.end(); i++) {
-            checkOffset(random.nextLong(model.start(), model.end()));
-            checkTimestamp(node.clock.wallMs() - 15_000 + random.nextInt(21_000));
+            LOOKUPS_MATCH.check(() -> checkOffset(random.nextLong(model.start(), model.end())));
+            LOOKUPS_MATCH.check(
+                    () -> checkTimestamp(node.clock.wallMs() - 15_000 + random.nextInt(21_000)));
         }
-        checkAborted();
+        ABORTED_TRANSACTIONS_MATCH.check(this::checkAborted);
     }
 
     private void checkOffset(long offset) {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What some of the [PlantedBug]s call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedCode {
     private PlantedCode() {}
 

@@ -1,7 +1,8 @@
 package dev.odradek.log.node;
 
 import static dev.odradek.log.Batches.batch;
-import static org.assertj.core.api.Assertions.assertThat;
+import static dev.odradek.log.node.LogInvariant.FLUSHED_RECORDS_KEPT;
+import static dev.odradek.log.node.LogInvariant.RECOVERED_RECORDS_MATCH;
 
 import dev.odradek.log.FlushConfig;
 import dev.odradek.log.LogConfig;
@@ -141,10 +142,15 @@ final class WriteBackSchedule {
         for (int i = 0; i < appended.size(); i++) {
             PartitionLog log = node.directories.get(partition(i));
             List<String> found = log == null ? List.of() : TestNode.values(log);
-            assertThat(found.size())
-                    .as("records of log %d, of which so many were flushed", i)
-                    .isGreaterThanOrEqualTo((int) flushed[i]);
-            assertThat(found).isEqualTo(appended.get(i).subList(0, found.size()));
+            FLUSHED_RECORDS_KEPT.check(
+                    found.size() >= flushed[i],
+                    "log %d has %d records, but %d were flushed",
+                    i,
+                    found.size(),
+                    flushed[i]);
+            List<String> expected = appended.get(i).stream().limit(found.size()).toList();
+            RECOVERED_RECORDS_MATCH.check(
+                    found.equals(expected), "log %d has %s instead of %s", i, found, expected);
             appended.set(i, new ArrayList<>(found));
             if (log == null) {
                 node.directories.create(partition(i), new Uuid(1, 2), config);

@@ -3,7 +3,7 @@ package dev.odradek.raft.core;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedCore {
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 

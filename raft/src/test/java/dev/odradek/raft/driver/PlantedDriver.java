@@ -1,6 +1,6 @@
 package dev.odradek.raft.driver;
 
-/// What some of the faults that the simulation plants call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedDriver {
     private PlantedDriver() {}
 

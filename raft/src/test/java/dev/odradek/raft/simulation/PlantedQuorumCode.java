@@ -4,7 +4,7 @@ import dev.odradek.base.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// What some of the [PlantedQuorumFaults] call instead of what they should.
+/// The faulty methods that planted bugs call instead of the correct ones.
 public final class PlantedQuorumCode {
     private PlantedQuorumCode() {}
 

@@ -28,10 +28,14 @@ interface QuorumInvariant {
                 new SnapshotAtLogStart());
     }
 
+    static String nameOf(Class<? extends QuorumInvariant> invariant) {
+        return invariant.getSimpleName();
+    }
+
     private static void check(
             boolean holds, QuorumInvariant invariant, String format, @Nullable Object... values) {
         if (!holds) {
-            throw new ViolationException(invariant.getClass().getSimpleName(), format, values);
+            throw new ViolationException(nameOf(invariant.getClass()), format, values);
         }
     }
 

@@ -1,11 +1,14 @@
 package dev.odradek.raft.simulation;
 
+import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.raft.core.VoterNode;
 import dev.odradek.raft.core.VoterSet;
 import dev.odradek.raft.driver.MetadataQuorum;
 import dev.odradek.raft.driver.NotLeaderException;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.raft.simulation.QuorumInvariant.NoTruncationBelowHighWatermark;
+import dev.odradek.raft.store.MetadataFileException;
 import dev.odradek.sim.FaultKind;
 import dev.odradek.sim.FaultSwarm;
 import dev.odradek.sim.MetadataOrder;
@@ -26,6 +29,9 @@ import java.util.function.Consumer;
 final class QuorumWorld {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
     static final String PROGRESS = "ProgressWhenHealed";
+
+    /// No replica finds its log or its snapshots damaged, or inconsistent with each other.
+    static final String FILES_INTACT = "MetadataFilesIntact";
 
     private static final long FAULTS_MS = 60_000;
     private static final long PROGRESS_MS_MAX = 30_000;
@@ -105,6 +111,29 @@ final class QuorumWorld {
 
     /// @throws ViolationException when an invariant does not hold
     void run() {
+        try {
+            runWithFaultsAndHeal();
+        } catch (RuntimeException e) {
+            throw asViolation(e);
+        }
+    }
+
+    /// Names the invariants that a replica checks itself, before the simulation can look.
+    private static RuntimeException asViolation(RuntimeException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof MetadataFileException) {
+                return ViolationException.causedBy(FILES_INTACT, cause);
+            }
+            if (cause instanceof BrokenInvariantException
+                    && String.valueOf(cause.getMessage()).contains("below the high watermark")) {
+                return ViolationException.causedBy(
+                        QuorumInvariant.nameOf(NoTruncationBelowHighWatermark.class), cause);
+            }
+        }
+        return failure;
+    }
+
+    private void runWithFaultsAndHeal() {
         replicas.forEach(Replica::start);
         appendAgain(workload.nextLong(5, 500));
         snapshotAgain(workload.nextLong(500, 20_000));

@@ -1,4 +1,4 @@
-package dev.odradek.sim;
+package dev.odradek.sim.planted;
 
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
@@ -11,6 +11,8 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.List;
 
 /// A change to the byte code of one method, which makes a planted bug of it. Members stay as they
@@ -26,7 +28,7 @@ public record CodeEdit(
         Kind kind, String type, String method, String member, String owner, String instead) {
     private static final String ROOT = "dev.odradek.";
 
-    /// What is replaced.
+    /// The kind of instruction that is replaced.
     public enum Kind {
         CALL,
         LOAD,
@@ -54,15 +56,17 @@ public record CodeEdit(
         return new CodeEdit(Kind.LOAD, type, method, field, "", "");
     }
 
-    /// The full name of the class to be edited.
-    public String className() {
-        return ROOT + type;
+    /// The class to edit.
+    ///
+    /// @throws InvalidEditException if it does not exist
+    Class<?> target() {
+        return load(type);
     }
 
-    /// The class with the change in it.
+    /// The class file with this edit in it.
     ///
-    /// @throws IllegalArgumentException when there is nothing to be edited: the code has moved on
-    public byte[] applyTo(byte[] bytes) {
+    /// @throws InvalidEditException if nothing matches, or the result would not link
+    byte[] applyTo(byte[] bytes) {
         var editor = new Editor();
         ClassFile classFile = ClassFile.of();
         byte[] edited =
@@ -70,9 +74,40 @@ public record CodeEdit(
                         classFile.parse(bytes),
                         ClassTransform.transformingMethodBodies(this::isIn, editor::take));
         if (editor.count == 0) {
-            throw new IllegalArgumentException("nothing to edit for " + this);
+            throw new InvalidEditException(this, "found no " + kind + " of " + member);
+        }
+        List<VerifyError> errors = classFile.verify(edited);
+        if (!errors.isEmpty()) {
+            throw new InvalidEditException(this, "it causes " + errors.getFirst());
         }
         return edited;
+    }
+
+    private Class<?> load(String name) {
+        try {
+            return Class.forName(ROOT + name, false, CodeEdit.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new InvalidEditException(this, "there is no class " + ROOT + name);
+        }
+    }
+
+    /// Resolves the method now: at run time, production code could catch the [LinkageError], and go
+    /// on to violate an invariant for the wrong reason.
+    private void callInstead(CodeBuilder builder, MethodTypeDesc signature) {
+        int separator = instead.indexOf('#');
+        Class<?> holder = load(instead.substring(0, separator));
+        String name = instead.substring(separator + 1);
+        MethodType methodType =
+                MethodType.fromMethodDescriptorString(
+                        signature.descriptorString(), holder.getClassLoader());
+        try {
+            MethodHandles.privateLookupIn(target(), MethodHandles.lookup())
+                    .findStatic(holder, name, methodType);
+        } catch (NoSuchMethodException | IllegalAccessException e) {
+            throw new InvalidEditException(
+                    this, "there is no accessible static method " + instead + methodType);
+        }
+        builder.invokestatic(ClassDesc.of(holder.getName()), name, signature);
     }
 
     private boolean isIn(MethodModel code) {
@@ -115,11 +150,7 @@ public record CodeEdit(
             if (!instead.isEmpty()) {
                 MethodTypeDesc withReceiver =
                         isStatic ? type : type.insertParameterTypes(0, call.owner().asSymbol());
-                int end = instead.indexOf('#');
-                builder.invokestatic(
-                        ClassDesc.of(ROOT + instead.substring(0, end)),
-                        instead.substring(end + 1),
-                        withReceiver);
+                callInstead(builder, withReceiver);
                 return;
             }
             List<ClassDesc> parameters = type.parameterList();

@@ -1,0 +1,26 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/// The random schedules of share partitions find planted bugs.
+class PlantedSharePartitionBugsTest extends PlantedBugSuite {
+    private static final int SEEDS_MAX = 500;
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(
+                new Simulation(
+                        PlantedSharePartitionBugsTest::runSchedule,
+                        SEEDS_MAX,
+                        PlantedSharePartitionBugs.ALL));
+    }
+
+    /// The suite deletes the temporary directory of the JVM that runs this.
+    private static void runSchedule(long seed) throws IOException {
+        new ShareGroupSchedule(seed, Files.createTempDirectory("schedule")).run();
+    }
+}

@@ -1,0 +1,162 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.CodeEdit;
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in replication and idempotence, for simulated clusters with plain clients.
+final class PlantedClusterBugs {
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(1, "TRUNCATED_TO_THE_HIGH_WATERMARK")
+                            .describedAs(
+                                    "KIP-101: a follower truncates to its high watermark when an epoch begins")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.replica.FollowedPartition",
+                                            "<init>",
+                                            "topicId",
+                                            "broker.replica.PlantedReplica#truncatedToHighWatermark"))
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(2, "FOREIGN_EPOCH_TRUSTED")
+                            .describedAs(
+                                    "KIP-279: a follower keeps its end of an epoch that the leader never had")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.replica.FollowedPartition",
+                                            "truncate",
+                                            "commonEnd",
+                                            "broker.replica.PlantedReplica#ownEnd"))
+                            .foundBy(ClusterWorld.PROGRESS, 1, LONG),
+                    bug(3, "FOREIGN_TAIL_KEPT")
+                            .describedAs(
+                                    "KAFKA-7164: a follower that missed an epoch does not truncate")
+                            .plantedBy(
+                                    new CodeEdit(
+                                            CodeEdit.Kind.CALL,
+                                            "broker.replica.ReplicaFetchSession",
+                                            "topics",
+                                            "lastFetchedEpoch",
+                                            "dev.odradek.broker.replica.FollowedPartition$Position",
+                                            "broker.replica.PlantedReplica#noEpoch"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 107, SEARCH),
+                    bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
+                            .describedAs(
+                                    "KIP-966: the high watermark goes on with too few replicas in sync")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.partition.PartitionLeader",
+                                            "commit",
+                                            "isUnderMinInsync"))
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 10, SEARCH),
+                    bug(9, "HIGH_WATERMARK_BEFORE_DIVERGENCE")
+                            .describedAs(
+                                    "KAFKA-14704: a follower takes the leader's high watermark before it has truncated")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.replica.ReplicaFetcher",
+                                            "onAnswer",
+                                            "truncate",
+                                            "broker.replica.PlantedReplica#commitThenTruncate"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 146, SEARCH),
+                    bug(7, "JOINING_REPLICAS_NOT_WAITED_FOR")
+                            .describedAs(
+                                    "KIP-841: a replica that the controller may have taken in is not waited for")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.partition.Followers",
+                                            "commonEnd",
+                                            "maximalIsr",
+                                            "broker.partition.PlantedPartition#surelyInSync"),
+                                    dropCall(
+                                            "broker.partition.Followers",
+                                            "commonEnd",
+                                            "isAboutToJoin"))
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 79, SEARCH),
+                    bug(17, "UNFLUSHED_RECORDS_FETCHED")
+                            .describedAs(
+                                    "KAFKA-10101: a follower tells of records before they are durable")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.PartitionLog",
+                                            "appendAsFollower",
+                                            "appended",
+                                            "log.PlantedLog#appendedUnflushed"))
+                            .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 11, SEARCH),
+                    bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
+                            .describedAs(
+                                    "KAFKA-10471: the mark of a clean stop outlives the next start")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.node.LogDirectory", "deleteCleanMarker", "delete"))
+                            .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 24, SEARCH)
+                            .missedByUnitTests(),
+                    bug(25, "END_OF_EPOCH_NOT_KNOWN")
+                            .describedAs(
+                                    "Redpanda #15112: a leader takes the end of its log for that of every epoch")
+                            .plantedBy(
+                                    replaceCall(
+                                            "broker.fetch.PartitionReader",
+                                            "read",
+                                            "endOffsetForEpoch",
+                                            "log.PlantedLog#endOfLog"))
+                            .foundBy(ReplicaContents.LOGS_MATCH, 39, SEARCH),
+                    bug(23, "FETCHER_ENDS_ON_AN_ERROR")
+                            .describedAs(
+                                    "KAFKA-4384: a partition that could not be followed once is followed no more")
+                            .plantedBy(
+                                    dropCall("broker.replica.PausedPartitions", "pause", "resume"))
+                            .foundBy(ClusterWorld.PROGRESS, 4, LONG),
+                    bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
+                            .describedAs(
+                                    "AutoMQ #437: the state of producers does not move with the leadership")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogAppender",
+                                            "append",
+                                            "hasProducers",
+                                            "log.PlantedLog#hasProducersOfLeader"))
+                            .foundBy(History.WRITTEN_ONCE, 1, LONG)
+                            .missedByUnitTests(),
+                    bug(36, "DUPLICATE_TAKEN_FOR_NEW")
+                            .describedAs("Redpanda #3038: a batch that is sent again is not known")
+                            .plantedBy(
+                                    dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 1, BUILD),
+                    bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
+                            .describedAs(
+                                    "Redpanda #3038: a batch that is sent again is answered with the offset behind it")
+                            .plantedBy(
+                                    new CodeEdit(
+                                            CodeEdit.Kind.CALL,
+                                            "log.LogAppender",
+                                            "append",
+                                            "firstOffset",
+                                            "dev.odradek.log.producer.SequenceRange",
+                                            "log.PlantedLog#offsetBehind"))
+                            .foundBy(History.WRITTEN_ONCE, 1, LONG),
+                    bug(30, "PRODUCERS_NOT_TRUNCATED")
+                            .describedAs(
+                                    "KAFKA-7298: a truncation leaves the state of producers where it was")
+                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
+                            .foundBy(ClusterWorld.PROGRESS, 9, LONG)
+                            .missedByUnitTests(),
+                    bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
+                            .describedAs(
+                                    "Redpanda #9711: recovery passes over what was truncated and written anew")
+                            .plantedBy(
+                                    dropCall("log.LogTrimmer", "truncateTo", "atMost"),
+                                    dropCall("log.node.LogDirectory", "truncated", "lower"))
+                            .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 407, SEARCH)
+                            .missedByUnitTests());
+
+    private PlantedClusterBugs() {}
+}

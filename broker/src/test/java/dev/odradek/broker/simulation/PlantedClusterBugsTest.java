@@ -1,0 +1,27 @@
+package dev.odradek.broker.simulation;
+
+import dev.odradek.sim.planted.PlantedBug;
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.util.List;
+
+/// The simulations of whole clusters find planted bugs.
+class PlantedClusterBugsTest extends PlantedBugSuite {
+    private static final int BROKERS_MAX = 3;
+    private static final int SEEDS_MAX = 100;
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(
+                cluster(ClientKind.PLAIN, PlantedClusterBugs.ALL),
+                cluster(ClientKind.TRANSACTIONAL, PlantedTransactionBugs.ALL),
+                cluster(ClientKind.IN_GROUPS, PlantedGroupBugs.ALL),
+                cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
+                new Simulation(seed -> new SlowWorld(seed).run(), SEEDS_MAX, PlantedSlowBugs.ALL));
+    }
+
+    private static Simulation cluster(ClientKind clients, List<PlantedBug> bugs) {
+        return new Simulation(
+                seed -> new ClusterWorld(seed, BROKERS_MAX, clients).run(), SEEDS_MAX, bugs);
+    }
+}

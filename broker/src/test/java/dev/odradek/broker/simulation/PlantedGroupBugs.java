@@ -1,0 +1,135 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in consumer and streams groups, for simulated clusters whose clients are group members.
+final class PlantedGroupBugs {
+    private static final int REBALANCES = 38;
+    private static final int MOVED_COORDINATORS = 36;
+    private static final String RECONCILIATION = "groups.consumer.Reconciliation";
+    private static final String TASK_RECONCILIATION = "groups.streams.TaskReconciliation";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(REBALANCES, "GIVEN_BEFORE_IT_IS_REVOKED")
+                            .describedAs(
+                                    "KIP-848: a partition is given away that another member still has")
+                            .plantedBy(dropCall(RECONCILIATION, "advance", "isOwned"))
+                            .foundBy(GroupHistory.ONE_OWNER, 1, LONG),
+                    bug(REBALANCES, "REVOCATION_NOT_WAITED_FOR")
+                            .describedAs(
+                                    "KIP-848: what a member is asked to give up counts as given up")
+                            .plantedBy(dropCall(RECONCILIATION, "advance", "mayHave"))
+                            .foundBy(GroupHistory.ONE_OWNER, 35, SEARCH),
+                    bug(MOVED_COORDINATORS, "SESSIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator waits for ever for members that are gone")
+                            .plantedBy(
+                                    dropCall("groups.consumer.ConsumerGroups", "onLoaded", "await"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                    bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
+                            .describedAs("KAFKA-12890: the same in the classic protocol")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.classic.ClassicProtocol", "onLoaded", "extend"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
+                    bug(REBALANCES, "PARTITIONS_OF_THE_GONE_KEPT")
+                            .describedAs("KAFKA-8069: nobody gets what a member had that is gone")
+                            .plantedBy(dropCall("groups.consumer.Members", "remove", "raiseEpoch"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                    bug(REBALANCES, "PARTITIONS_OF_THE_SILENT_KEPT")
+                            .describedAs("KAFKA-8069: the same in the classic protocol")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.classic.Rebalances",
+                                            "onSessionTimer",
+                                            "advance"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
+                    bug(REBALANCES, "NEW_PARTITIONS_NOT_SEEN")
+                            .describedAs("KIP-848: nobody reads the partitions that a topic gets")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.consumer.TargetAssignments",
+                                            "raiseEpoch",
+                                            "of",
+                                            "dev.odradek.groups.consumer.KnownTopicHashes"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
+                    bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
+                            .describedAs(
+                                    "KIP-848: members of the classic protocol do not hear of a rebalance")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.consumer.ClassicMembers",
+                                            "heartbeat",
+                                            "mustJoin"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                    bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
+                            .describedAs(
+                                    "AutoMQ #437: what groups have and have committed does not move with the leadership")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.ShardLoader",
+                                            "replayRecord",
+                                            "replay"))
+                            .foundBy(GroupHistory.OFFSETS_KEPT, 1, LONG),
+                    bug(REBALANCES, "TASK_GIVEN_BEFORE_IT_IS_REVOKED")
+                            .describedAs(
+                                    "KIP-1071: a task is given away that another member still works on")
+                            .plantedBy(dropCall(TASK_RECONCILIATION, "withNew", "isActive"))
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, LONG),
+                    bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
+                            .describedAs(
+                                    "KIP-1071: what a member is asked to give up counts as given up")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.streams.TaskOwners",
+                                            "changed",
+                                            "revoking",
+                                            "groups.streams.PlantedTasks#givenUpAtOnce"))
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, LONG),
+                    bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
+                            .describedAs(
+                                    "KAFKA-4175: threads of one process have the same standby task")
+                            .plantedBy(dropCall(TASK_RECONCILIATION, "withFree", "has"))
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 41, SEARCH),
+                    bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
+                            .describedAs(
+                                    "KIP-1071: a standby task goes to nobody who has not had the task before")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.StickyTaskAssignor",
+                                            "assignStandby",
+                                            "copyToLeastLoaded"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 19, SEARCH),
+                    bug(REBALANCES, "TASKS_OF_THE_GONE_KEPT")
+                            .describedAs(
+                                    "KAFKA-8069: nobody gets the tasks of a thread that is gone")
+                            .plantedBy(
+                                    dropCall("groups.streams.StreamsMembers", "remove", "append"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH),
+                    bug(MOVED_COORDINATORS, "STREAMS_SESSIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator waits for ever for threads that are gone")
+                            .plantedBy(
+                                    dropCall("groups.streams.StreamsGroups", "onLoaded", "await"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
+                    bug(REBALANCES, "NEW_TASKS_NOT_SEEN")
+                            .describedAs(
+                                    "KIP-1071: nobody gets the tasks of partitions that a topic gets")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.streams.MemberReport",
+                                            "configure",
+                                            "of",
+                                            "dev.odradek.groups.consumer.TopicsHash"))
+                            .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH));
+
+    private PlantedGroupBugs() {}
+}

@@ -1,0 +1,82 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropLoad;
+import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.broker.share.ShareHistory.Law;
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in share groups, for simulated clusters with share consumers.
+final class PlantedShareBugs {
+    private static final int SHARE_GROUPS = 46;
+    private static final int LOST_POSITIONS = 47;
+    private static final String DECISIONS = "groups.sharestate.ShareStateDecisions";
+    private static final String KEEPING = "groups.share.StateKeeping";
+    private static final String IN_FLIGHT = "broker.share.InFlightRecords";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(SHARE_GROUPS, "GAPS_IN_THE_STATE_SKIPPED")
+                            .describedAs(
+                                    "KAFKA-18494: a new leader passes over records that the last one handed out and wrote nothing of")
+                            .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 4, LONG),
+                    bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
+                            .describedAs(
+                                    "KAFKA-18084: released records are handed out before the release is kept")
+                            .plantedBy(dropLoad("broker.share.Stretch", "isAvailable", "change"))
+                            .foundBy(Law.ONE_HOLDER.toString(), 2, LONG),
+                    bug(SHARE_GROUPS, "HELD_WITHOUT_A_TIME_LIMIT")
+                            .describedAs(
+                                    "KAFKA-18084: nobody takes back what a member has and says nothing of")
+                            .plantedBy(
+                                    dropCall("broker.share.SharePartition", "acquire", "expireAt"))
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 2, LONG),
+                    bug(SHARE_GROUPS, "READERS_EPOCH_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-17796: share coordinators do not keep the epoch of a leader that reads")
+                            .plantedBy(dropCall(DECISIONS, "read", "isNewLeader"))
+                            .foundBy(SharePartitionWork.LEADERS_FENCED, 1, LONG),
+                    bug(SHARE_GROUPS, "DELIVERIES_NOT_COUNTED")
+                            .describedAs(
+                                    "KAFKA-19972: deliveries do not count, and a record that ends its consumers comes for ever")
+                            .plantedBy(
+                                    dropStore(IN_FLIGHT + "$Acquisition", "give", "deliveryCount"))
+                            .foundBy(Law.DELIVERY_LIMIT.toString(), 1, LONG),
+                    bug(LOST_POSITIONS, "ADDED_PARTITION_STARTS_AT_THE_END")
+                            .describedAs(
+                                    "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")
+                            .plantedBy(dropCall(KEEPING, "begin", "isAdded"))
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, LONG),
+                    bug(LOST_POSITIONS, "DELETED_RECORDS_AWAITED")
+                            .describedAs(
+                                    "Kafka 4.3: a new leader keeps reading before the log start offset")
+                            .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknown"))
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 9, LONG),
+                    bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
+                            .describedAs("Kafka 4.3: a late write lowers the start offset")
+                            .plantedBy(dropCall(DECISIONS, "write", "keepPosition"))
+                            .foundBy(SharePartitionWork.STATE_KEPT, 1, LONG),
+                    bug(LOST_POSITIONS, "LATE_RESET_APPLIED")
+                            .describedAs(
+                                    "Kafka 4.3: a duplicate initialization discards settled records")
+                            .plantedBy(dropCall(DECISIONS, "initialize", "isDuplicate"))
+                            .foundBy(SharePartitionWork.STATE_KEPT, 1, LONG),
+                    bug(LOST_POSITIONS, "FENCED_BY_A_DELETED_GROUP")
+                            .describedAs(
+                                    "Kafka 4.3: the state epoch of a deleted group fences the next group of that name")
+                            .plantedBy(dropCall(KEEPING, "send", "isFenced"))
+                            .foundBy(ShareGroupLifecycle.RECREATED_GROUPS_SERVED, 5, LONG),
+                    bug(LOST_POSITIONS, "DELETED_STATE_NOT_RESTORED")
+                            .describedAs(
+                                    "a late deletion leaves an assigned partition without state")
+                            .plantedBy(
+                                    dropCall("groups.share.ShareGroupHeartbeat", "report", "audit"))
+                            .foundBy(ShareGroupLifecycle.RECREATED_GROUPS_SERVED, 1, LONG));
+
+    private PlantedShareBugs() {}
+}

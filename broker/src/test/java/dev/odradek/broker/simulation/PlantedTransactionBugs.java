@@ -1,0 +1,140 @@
+package dev.odradek.broker.simulation;
+
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in transactions, for simulated clusters with transactional clients.
+final class PlantedTransactionBugs {
+    private static final String COORDINATOR = "groups.transaction.TransactionCoordinatorShard";
+    private static final String PRODUCERS = "log.producer.ProducerStates";
+
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(27, "LATE_RECORDS_TAKEN")
+                            .describedAs(
+                                    "KAFKA-14402: records that come after the end of their transaction open another one")
+                            .plantedBy(
+                                    dropCall(
+                                            PRODUCERS,
+                                            "refusalOfVerification",
+                                            "verifiesTransactions"),
+                                    dropCall(
+                                            "broker.request.TransactionVerifier$Verification",
+                                            "answered",
+                                            "get",
+                                            "java.util.Map"))
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 3, LONG),
+                    bug(27, "UNSTABLE_OFFSETS_READ")
+                            .describedAs(
+                                    "KIP-447: a group is told its offset while a transaction that changes it is ending")
+                            .plantedBy(dropCall("groups.offsets.OffsetFetch", "fetchAsked", "has"))
+                            .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 25, SEARCH),
+                    bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
+                            .describedAs(
+                                    "KIP-890: a partition is added for a producer that was replaced")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.AddPartitionsToTxn",
+                                            "add",
+                                            "producerEpoch"))
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 1, LONG),
+                    bug(27, "REPLACED_PRODUCER_ENDS_A_TRANSACTION")
+                            .describedAs(
+                                    "KIP-890: a producer that was replaced ends the transaction of the next one")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.EndTxn",
+                                            "endInSameEpoch",
+                                            "producerEpoch"))
+                            .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 65, SEARCH),
+                    bug(28, "EPOCH_STARTS_OVER")
+                            .describedAs(
+                                    "KAFKA-18660: the epoch after a transaction is none above that of the transaction")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.TransactionMetadata",
+                                            "prepared",
+                                            "epochAbove"))
+                            .foundBy(TransactionHistory.EPOCHS_MONOTONE, 1, LONG),
+                    bug(33, "MARKERS_SENT_ONCE")
+                            .describedAs(
+                                    "KAFKA-16352: a marker that one broker refused is never written")
+                            .plantedBy(
+                                    dropCall("groups.transaction.Endings", "onAnswer", "schedule"))
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 6, LONG),
+                    bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
+                            .describedAs(
+                                    "KAFKA-10080: a transaction is completed without its markers")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.transaction.Endings",
+                                            "onAnswer",
+                                            "isSettled",
+                                            "groups.transaction.PlantedTransactions#isAnswered"))
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 9, LONG),
+                    bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
+                            .describedAs(
+                                    "KAFKA-10080: markers are written before the decision is replicated")
+                            .plantedBy(
+                                    replaceCall(
+                                            "groups.transaction.Endings",
+                                            "prepare",
+                                            "whenCommitted",
+                                            "groups.transaction.PlantedTransactions#atOnce"))
+                            .foundBy(TransactionHistory.WHOLE_OR_NOT_AT_ALL, 13, SEARCH),
+                    bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-16352: a new coordinator does not go on with what the last one had decided")
+                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 5, LONG),
+                    bug(34, "TIMEOUTS_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-8803: a new coordinator lets open transactions take as long as they like")
+                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "watch"))
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
+                    bug(34, "NO_TIMEOUT")
+                            .describedAs("KAFKA-8803: a transaction never takes too long")
+                            .plantedBy(
+                                    dropCall(
+                                            "groups.transaction.AddPartitionsToTxn",
+                                            "add",
+                                            "watch"))
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
+                    bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
+                            .describedAs(
+                                    "KAFKA-7866: readers do not hear which records were aborted")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.fetch.PartitionReader",
+                                            "found",
+                                            "abortedTransactions",
+                                            "dev.odradek.wire.message.FetchResponse$PartitionData"))
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
+                    bug(34, "UNDECIDED_RECORDS_READ")
+                            .describedAs(
+                                    "KAFKA-7866: the last stable offset goes on past open transactions")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogState",
+                                            "updateFirstUnstableOffset",
+                                            "firstUnstableOffset",
+                                            "log.PlantedLog#noneUnstable"))
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
+                    bug(36, "DECIDED_OFFSETS_NOT_LOADED")
+                            .describedAs(
+                                    "AutoMQ #437: what transactions have committed for groups does not move with the leadership")
+                            .plantedBy(
+                                    dropCall(
+                                            "broker.coordinator.ShardLoader",
+                                            "replayMarker",
+                                            "replayMarker"))
+                            .foundBy(ClusterWorld.PROGRESS, 1, LONG));
+
+    private PlantedTransactionBugs() {}
+}

@@ -1,0 +1,253 @@
+package dev.odradek.log.node;
+
+import static dev.odradek.log.node.LogInvariant.ABORTED_TRANSACTIONS_MATCH;
+import static dev.odradek.log.node.LogInvariant.EPOCHS_MATCH;
+import static dev.odradek.log.node.LogInvariant.FLUSHED_LOG_KEPT;
+import static dev.odradek.log.node.LogInvariant.FLUSHED_RECORDS_KEPT;
+import static dev.odradek.log.node.LogInvariant.HIGH_WATERMARK_KEPT;
+import static dev.odradek.log.node.LogInvariant.LOOKUPS_MATCH;
+import static dev.odradek.log.node.LogInvariant.PRODUCERS_MATCH;
+import static dev.odradek.log.node.LogInvariant.RECOVERED_RECORDS_MATCH;
+import static dev.odradek.log.node.LogInvariant.RECOVERY_REPEATABLE;
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in the durability and recovery of logs.
+final class PlantedLogBugs {
+    /// For [LogSchedule].
+    static final List<PlantedBug> IN_CRASHES =
+            List.of(
+                    bug(17, "SEGMENT_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-3968: a flush leaves the name of a new segment to chance")
+                            .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 117, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "PARTITION_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-3968, one level up: a flush leaves the name of a new log's directory to chance")
+                            .plantedBy(dropCall("log.LogFlush", "forceFiles", "forceRoot"))
+                            .foundBy(FLUSHED_LOG_KEPT.name(), 91, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "TOPIC_ID_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-3968's like: records are durable before what says whose they are")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.LogFlush",
+                                            "forceFiles",
+                                            "force",
+                                            "dev.odradek.log.checkpoint.PartitionMetadata"))
+                            .foundBy(FLUSHED_LOG_KEPT.name(), 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-10101: what a recovery found is served before it is durable")
+                            .plantedBy(dropCall("log.recover.LogRecovery", "run", "forceFrom"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 323, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "INDEX_NOT_FLUSHED")
+                            .describedAs("KAFKA-20979: indexes are not flushed with their segment")
+                            .plantedBy(
+                                    dropCall("log.segment.SegmentIndexes", "force", "force"),
+                                    dropCall(
+                                            "log.segment.SegmentIndexes",
+                                            "forceWritten",
+                                            "forceWritten"))
+                            .foundBy(LOOKUPS_MATCH.name(), 7, BUILD)
+                            .missedByUnitTests(),
+                    bug(17, "CHECKPOINT_AHEAD_OF_THE_INDEXES")
+                            .describedAs(
+                                    "KAFKA-20979 at a roll: the recovery point passes indexes that are not flushed yet")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.LogFlush",
+                                            "complete",
+                                            "heldBack",
+                                            "log.node.PlantedCode#notHeldBack"))
+                            .foundBy(LOOKUPS_MATCH.name(), 153, LONG)
+                            .missedByUnitTests(),
+                    bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
+                            .describedAs(
+                                    "KAFKA-16541's like: a process crash loses the unflushed epochs of rolled segments")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "run",
+                                            "readUnflushedEpochs"))
+                            .foundBy(EPOCHS_MATCH.name(), 5, BUILD)
+                            .missedByUnitTests(),
+                    bug(16, "EPOCHS_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-16541: leader-epoch-checkpoint is renamed into place before it is flushed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.checkpoint.EpochCheckpoint",
+                                            "write",
+                                            "write",
+                                            "log.node.PlantedCode#writeWithoutFlush"))
+                            .foundBy(RECOVERY_REPEATABLE.name(), 8, BUILD)
+                            .missedByUnitTests(),
+                    bug(13, "HIGH_WATERMARK_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-1647: the checkpointed high watermark does not survive a hard stop")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.checkpoint.OffsetCheckpoint",
+                                            "write",
+                                            "write",
+                                            "log.node.PlantedCode#writeHighWatermarksWithoutFlush"))
+                            .foundBy(HIGH_WATERMARK_KEPT.name(), 3, BUILD)
+                            .missedByUnitTests(),
+                    bug(18, "CLEAN_MARK_COMES_BACK")
+                            .describedAs(
+                                    "KAFKA-10471: a crash after a clean stop is taken for that stop")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.checkpoint.CleanShutdownMarker",
+                                            "delete",
+                                            "syncDirectory"))
+                            .foundBy(LOOKUPS_MATCH.name(), 20, BUILD)
+                            .missedByUnitTests(),
+                    bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
+                            .describedAs(
+                                    "Redpanda #9711: recovery passes over a segment that was truncated and written anew")
+                            .plantedBy(
+                                    dropCall("log.LogTrimmer", "truncateTo", "atMost"),
+                                    dropCall("log.node.LogDirectory", "truncated", "lower"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 4, BUILD)
+                            .missedByUnitTests(),
+                    bug(19, "FLUSH_FAILURE_FORGOTTEN")
+                            .describedAs(
+                                    "KAFKA-10778: after a failed flush the log goes on as if nothing were lost")
+                            .plantedBy(
+                                    dropStore("log.LogFlush", "force", "failed"),
+                                    dropCall("log.LogFlush", "flushRolledSoon", "failed"))
+                            .foundBy(LOOKUPS_MATCH.name(), 988, LONG)
+                            .missedByUnitTests(),
+                    bug(25, "EPOCHS_OF_LOST_RECORDS")
+                            .describedAs(
+                                    "Redpanda #15112: epochs whose records a crash took are answered for")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.recover.LogRecovery",
+                                            "noteEpoch",
+                                            "confirm",
+                                            "log.node.PlantedCode#onlyLaterEpochs"))
+                            .foundBy(RECOVERY_REPEATABLE.name(), 333, LONG)
+                            .missedByUnitTests(),
+                    bug(3, "TRUNCATION_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-7164: what a follower has truncated comes back behind what it fetched since")
+                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
+                            .foundBy(RECOVERED_RECORDS_MATCH.name(), 2, BUILD)
+                            .missedByUnitTests(),
+                    bug(25, "TRANSACTION_INDEX_NOT_TRUNCATED")
+                            .describedAs(
+                                    "Redpanda #29849: an index keeps what was truncated from the log")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.segment.SegmentIndexes",
+                                            "truncateTo",
+                                            "truncateTo",
+                                            "dev.odradek.log.index.TransactionIndex"))
+                            .foundBy(ABORTED_TRANSACTIONS_MATCH.name(), 131, LONG)
+                            .missedByUnitTests(),
+                    bug(30, "SNAPSHOT_OF_LOST_RECORDS")
+                            .describedAs(
+                                    "KAFKA-7298: producers are restored from a snapshot of records that are gone")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.producer.ProducerStates",
+                                            "restartAt",
+                                            "deleteSnapshot"))
+                            .foundBy(PRODUCERS_MATCH.name(), 1366, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "SNAPSHOT_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-9892: the producers of a clean stop are gone after a power cut")
+                            .plantedBy(dropCall("log.LogUpkeep", "close", "syncDirectory"))
+                            .foundBy(PRODUCERS_MATCH.name(), 62, LONG)
+                            .missedByUnitTests(),
+                    bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")
+                            .describedAs(
+                                    "KAFKA-16424: checkpoints outlive their log and are taken for those of the next one")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.node.LogCheckpoints",
+                                            "forgetEarlier",
+                                            "writeRecoveryPoints"),
+                                    dropCall(
+                                            "log.node.LogCheckpoints",
+                                            "forgetEarlier",
+                                            "writeHighWatermarks"))
+                            .foundBy(HIGH_WATERMARK_KEPT.name(), 27, BUILD)
+                            .missedByUnitTests(),
+                    bug(35, "CLEANED_FOR_WHAT_IS_NOT_DURABLE")
+                            .describedAs(
+                                    "KAFKA-5490 in a power cut: it takes the newer batch that made the older one go")
+                            .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
+                            .foundBy(PRODUCERS_MATCH.name(), 11004, SEARCH)
+                            .missedByUnitTests(),
+                    bug(17, "SWAP_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-3968 in the cleaner: names of a swap come in any order after a power cut")
+                            .plantedBy(dropCall("log.LogCompaction", "swap", "syncDirectory"))
+                            .foundBy(LOOKUPS_MATCH.name(), 15847, SEARCH)
+                            .missedByUnitTests(),
+                    bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-10101 in the cleaner: a segment takes others' place before it is durable")
+                            .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
+                            .foundBy(LOOKUPS_MATCH.name(), 246, LONG)
+                            .missedByUnitTests());
+
+    /// For [WriteBackSchedule].
+    static final List<PlantedBug> IN_WRITE_BACK =
+            List.of(
+                    bug(19, "FILE_SYSTEM_TAKEN_AT_ITS_WORD")
+                            .describedAs(
+                                    "PostgreSQL's fsync of 2018: a write-back that another process was told of is missed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "log.node.GroupFlush",
+                                            "flush",
+                                            "flush",
+                                            "log.node.PlantedCode#flushAndBelieve"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, LONG)
+                            .missedByUnitTests(),
+                    bug(19, "FAILURE_BEFORE_THE_START_MISSED")
+                            .describedAs(
+                                    "PostgreSQL's fsync of 2018: nobody asks for what failed while no process had the file")
+                            .plantedBy(
+                                    dropCall(
+                                            "log.LogUpkeep",
+                                            "holdsUnflushedOfEarlier",
+                                            "holdsUnflushedOfEarlier"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 45, BUILD)
+                            .missedByUnitTests(),
+                    bug(19, "REFUSED_WRITES_NOT_REPEATED")
+                            .describedAs(
+                                    "PostgreSQL's fsync of 2018: a restart flushes again, and takes that for durable")
+                            .plantedBy(
+                                    dropCall("log.recover.LogRecovery", "force", "mayHideRefused"),
+                                    dropCall("log.recover.LogRecovery", "force", "forceAgain"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(19, "WRITES_OF_THE_DEAD_NOT_REPEATED")
+                            .describedAs(
+                                    "PostgreSQL's fsync of 2018: who was told of a failure died before he could pass it on")
+                            .plantedBy(dropCall("log.LogFlush", "forceFiles", "repeatWrites"))
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 7, BUILD)
+                            .missedByUnitTests());
+
+    private PlantedLogBugs() {}
+}

@@ -1,0 +1,34 @@
+package dev.odradek.log.node;
+
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.util.List;
+
+/// The random schedules of logs find planted bugs.
+class PlantedLogBugsTest extends PlantedBugSuite {
+    private static final int SEEDS_MAX = 6_000;
+    // These run schedules, or replay what the schedules have found.
+    private static final List<Class<?>> DERIVED_FROM_SCHEDULES =
+            List.of(
+                    FailedWriteBackTest.class,
+                    PowerCutTest.class,
+                    UnforcedAppendTest.class,
+                    LargeIndexTest.class);
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(
+                new Simulation(
+                        seed -> new LogSchedule(seed).run(), SEEDS_MAX, PlantedLogBugs.IN_CRASHES),
+                new Simulation(
+                        seed -> new WriteBackSchedule(seed).run(),
+                        SEEDS_MAX,
+                        PlantedLogBugs.IN_WRITE_BACK));
+    }
+
+    @Override
+    protected boolean isUnitTest(String className) {
+        return super.isUnitTest(className)
+                && DERIVED_FROM_SCHEDULES.stream().map(Class::getName).noneMatch(className::equals);
+    }
+}

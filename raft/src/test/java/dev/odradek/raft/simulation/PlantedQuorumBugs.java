@@ -1,0 +1,236 @@
+package dev.odradek.raft.simulation;
+
+import static dev.odradek.raft.simulation.QuorumInvariant.nameOf;
+import static dev.odradek.sim.planted.CodeEdit.dropCall;
+import static dev.odradek.sim.planted.CodeEdit.dropLoad;
+import static dev.odradek.sim.planted.CodeEdit.dropStore;
+import static dev.odradek.sim.planted.CodeEdit.replaceCall;
+import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
+import static dev.odradek.sim.planted.PlantedBug.Tier.SEARCH;
+import static dev.odradek.sim.planted.PlantedBug.bug;
+
+import dev.odradek.raft.simulation.QuorumInvariant.LeaderCompleteness;
+import dev.odradek.raft.simulation.QuorumInvariant.MonotoneEpoch;
+import dev.odradek.raft.simulation.QuorumInvariant.NoTruncationBelowHighWatermark;
+import dev.odradek.raft.simulation.QuorumInvariant.OwnEpochCommitted;
+import dev.odradek.sim.planted.PlantedBug;
+import java.util.List;
+
+/// Bugs in the metadata quorum, for [QuorumWorld].
+final class PlantedQuorumBugs {
+    static final List<PlantedBug> ALL =
+            List.of(
+                    bug(14, "COMMITTED_BEFORE_THE_OWN_EPOCH")
+                            .describedAs(
+                                    "KAFKA-12619: a leader commits records of earlier epochs before one of its own")
+                            .plantedBy(
+                                    dropLoad(
+                                            "raft.core.LeaderState",
+                                            "maybeAdvance",
+                                            "epochStartOffset"))
+                            .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
+                    bug(16, "VOTE_NOT_DURABLE")
+                            .describedAs(
+                                    "KAFKA-16541, in the quorum: `quorum-state` is renamed into place before it is flushed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.store.QuorumStateFile",
+                                            "write",
+                                            "writeAtomically",
+                                            "raft.simulation.PlantedQuorumCode#writeWithoutFlush"))
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(17, "FETCHED_NOT_DURABLE")
+                            .describedAs(
+                                    "KAFKA-10101, in the quorum: what a voter fetched counts before it is durable")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.Following",
+                                            "onFetchAnswered",
+                                            "add",
+                                            "raft.core.PlantedCore#addAllButFlush"))
+                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
+                    bug(15, "VOTE_FOR_WHO_LACKS_RECORDS")
+                            .describedAs(
+                                    "KAFKA-14077: a voter without the committed records is elected")
+                            .plantedBy(
+                                    dropCall("raft.core.Elections", "onVoteRequested", "compareTo"))
+                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
+                    bug(3, "FOREIGN_TAIL_NOT_NOTICED")
+                            .describedAs(
+                                    "KAFKA-7164, in the quorum: a voter that missed an epoch keeps what only it has")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.ValidOffsetAndEpoch",
+                                            "of",
+                                            "endOfEpoch",
+                                            "raft.core.PlantedCore#everythingOfAnyEpoch"))
+                            .foundBy(Ledger.COMMITTED_PREFIX, 1, BUILD),
+                    bug(2, "LEADERS_EPOCH_NOT_COMPARED")
+                            .describedAs(
+                                    "KIP-279, in the quorum: a truncation trusts the leader's end of an epoch unknown here")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.Following",
+                                            "onFetchAnswered",
+                                            "agreement",
+                                            "raft.core.PlantedCore#leadersEnd"))
+                            .foundBy(QuorumWorld.PROGRESS, 23, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "SNAPSHOT_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-9892, in the quorum: the log goes for a snapshot that is not durable")
+                            .plantedBy(
+                                    dropCall("raft.store.SnapshotWriter", "finish", "force"),
+                                    dropCall("raft.store.SnapshotDownload", "finish", "force"))
+                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "METADATA_SEGMENT_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-3968, in the quorum: the name of a new segment is left to chance")
+                            .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
+                            .foundBy(Ledger.COMMITTED_PREFIX, 19, LONG)
+                            .missedByUnitTests(),
+                    bug(1, "VOTER_TRUNCATES_TO_ITS_HIGH_WATERMARK")
+                            .describedAs(
+                                    "KIP-101, in the quorum: a voter that parted from the leader truncates to its high watermark")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.Following",
+                                            "onFetchAnswered",
+                                            "truncate",
+                                            "raft.core.PlantedCore#truncateToHighWatermark"))
+                            .foundBy(nameOf(LeaderCompleteness.class), 23, LONG),
+                    bug(9, "COMMITTED_BEFORE_DIVERGENCE")
+                            .describedAs(
+                                    "KAFKA-14704, in the quorum: a voter takes the leader's high watermark before it has truncated")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.Following",
+                                            "onFetchAnswered",
+                                            "diverging",
+                                            "raft.core.PlantedCore#divergingWithHighWatermark"),
+                                    replaceCall(
+                                            "raft.core.Following",
+                                            "onFetchAnswered",
+                                            "truncate",
+                                            "raft.core.PlantedCore#commitThenTruncate"))
+                            .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(14, "EPOCH_START_COUNTS_AS_COMMITTED")
+                            .describedAs(
+                                    "KAFKA-12619 as it was mended first, one off: committed is all up to the epoch's start, not behind it")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.QuorumState",
+                                            "becomeLeader",
+                                            "offset",
+                                            "raft.core.PlantedCore#offsetBefore"))
+                            .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
+                    bug(16, "VOTE_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-16541, in the quorum: the rename of `quorum-state` is left to chance")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.store.QuorumStateFile",
+                                            "write",
+                                            "writeAtomically",
+                                            "raft.simulation.PlantedQuorumCode#writeWithoutSync"))
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(17, "LEADERS_RECORDS_NOT_DURABLE")
+                            .describedAs(
+                                    "KAFKA-10101, in the quorum: what a leader wrote counts before it is durable")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.driver.QuorumLoop",
+                                            "drain",
+                                            "flush",
+                                            "raft.driver.PlantedDriver#countWithoutFlush"))
+                            .foundBy(nameOf(LeaderCompleteness.class), 3, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "DOWNLOADED_SNAPSHOT_NOT_FLUSHED")
+                            .describedAs(
+                                    "KAFKA-9892, in the quorum: the log gives way to a fetched snapshot that is not durable")
+                            .plantedBy(
+                                    dropCall("raft.store.SnapshotDownload", "finish", "force"),
+                                    dropCall(
+                                            "raft.store.SnapshotDownload",
+                                            "finish",
+                                            "syncDirectory"))
+                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
+                            .missedByUnitTests(),
+                    bug(25, "LEADER_BEFORE_ALL_IS_APPLIED")
+                            .describedAs(
+                                    "Redpanda #5090, in the quorum: a leader acts before it has applied what was committed")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.driver.ListenerFeeds",
+                                            "advance",
+                                            "leader",
+                                            "raft.driver.PlantedDriver#leaderAtOnce"))
+                            .foundBy(Ledger.APPLIED, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(11, "START_NOT_MOVED")
+                            .describedAs(
+                                    "KAFKA-9491, in the quorum: a full truncation leaves the log's start where it was")
+                            .plantedBy(dropStore("log.LogTrimmer", "restartAt", "startOffset"))
+                            .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
+                            .missedByUnitTests(),
+                    bug(23, "FETCHES_END_ON_AN_ERROR")
+                            .describedAs(
+                                    "KAFKA-4384, in the quorum: who failed to reach its leader once never asks it again")
+                            .plantedBy(
+                                    replaceCall(
+                                            "raft.core.RaftCore",
+                                            "onRequestFailed",
+                                            "answered",
+                                            "raft.core.PlantedCore#neverAskedAgain"))
+                            .foundBy(QuorumWorld.PROGRESS, 4, LONG),
+                    bug(25, "TRUNCATED_BATCHES_REMEMBERED")
+                            .describedAs(
+                                    "Redpanda #29849, in the quorum: what is kept of the log in memory outlives a truncation")
+                            .plantedBy(dropCall("raft.driver.QuorumLoop", "changeLeader", "forget"))
+                            .foundBy(QuorumWorld.FILES_INTACT, 1, LONG)
+                            .missedByUnitTests(),
+                    bug(17, "QUORUM_DIRECTORY_NAME_NOT_SYNCED")
+                            .describedAs(
+                                    "KAFKA-3968, one level up: the name of the quorum's directory is left to chance")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.store.QuorumStateFile", "write", "syncDirectory"))
+                            .foundBy(Replica.VOTE_DURABLE, 1, BUILD)
+                            .missedByUnitTests(),
+                    bug(16, "FOLLOWED_EPOCH_NOT_KEPT")
+                            .describedAs(
+                                    "KAFKA-16541, in the quorum: the epoch in which a voter follows is not written")
+                            .plantedBy(
+                                    dropCall("raft.core.QuorumState", "becomeFollower", "persist"))
+                            .foundBy(nameOf(MonotoneEpoch.class), 2, LONG)
+                            .missedByUnitTests(),
+                    bug(11, "LOG_KEPT_BESIDE_A_LATER_SNAPSHOT")
+                            .describedAs(
+                                    "KAFKA-12153, in the quorum: a log that ends before its snapshot goes on where it ended")
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.store.MetadataStore",
+                                            "open",
+                                            "giveWayToLatestSnapshot"))
+                            .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 59, LONG)
+                            .missedByUnitTests(),
+                    bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
+                            .describedAs(
+                                    "KAFKA-12153, in the quorum: a log that starts over behind a snapshot keeps its old epochs")
+                            .plantedBy(dropStore("log.LogTrimmer", "restartAt", "epochs"))
+                            .foundBy(QuorumWorld.PROGRESS, 3, LONG)
+                            .missedByUnitTests(),
+                    bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
+                            .describedAs(
+                                    "Redpanda #9711, in the quorum: what is written anew behind a truncation counts as flushed")
+                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "atMost"))
+                            .foundBy(nameOf(LeaderCompleteness.class), 132, SEARCH)
+                            .missedByUnitTests());
+
+    private PlantedQuorumBugs() {}
+}

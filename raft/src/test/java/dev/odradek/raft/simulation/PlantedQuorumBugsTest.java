@@ -1,0 +1,17 @@
+package dev.odradek.raft.simulation;
+
+import dev.odradek.sim.planted.PlantedBugSuite;
+import dev.odradek.sim.planted.Simulation;
+import java.util.List;
+
+/// The simulation of metadata quorums finds planted bugs.
+class PlantedQuorumBugsTest extends PlantedBugSuite {
+    private static final int SEEDS_MAX = 200;
+
+    @Override
+    protected List<Simulation> simulations() {
+        return List.of(
+                new Simulation(
+                        seed -> new QuorumWorld(seed).run(), SEEDS_MAX, PlantedQuorumBugs.ALL));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.odradek.sim.planted;
+
+import dev.odradek.sim.ViolationException;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Searches the seeds of one simulation for planted bugs.
+///
+/// A bug is found only if a seed violates the bug's own invariant, and passes without the bug. A
+/// seed that fails in another way proves nothing, and the search continues. A [LinkageError] shows
+/// that the planted code is broken, and fails the search at once.
+final class BugSearch {
+    private final Simulation.Run run;
+    // Results without a bug, by seed. Many bugs share a seed.
+    private final Map<Long, Optional<Throwable>> controlRuns = new HashMap<>();
+
+    BugSearch(Simulation.Run run) {
+        this.run = run;
+    }
+
+    /// Tries up to `seeds` consecutive seeds.
+    ///
+    /// @throws InvalidEditException if the bug cannot be planted
+    Verdict find(PlantedBug bug, long firstSeed, int seeds) {
+        Map<String, Integer> otherFailures = new TreeMap<>();
+        try (Planting planting = Planting.plant(bug)) {
+            for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+                Throwable failure = failureOf(seed).orElse(null);
+                if (failure instanceof LinkageError) {
+                    return Verdict.fail(bug, "the planted code does not link: %s", failure);
+                }
+                if (failure instanceof ViolationException violation
+                        && violation.invariant().equals(bug.invariant())) {
+                    planting.remove();
+                    return confirm(bug, seed);
+                }
+                if (failure != null) {
+                    otherFailures.merge(nameOf(failure), 1, Integer::sum);
+                }
+            }
+        }
+        return Verdict.fail(
+                bug,
+                "no seed from %d to %d violates %s; other failures: %s",
+                firstSeed,
+                firstSeed + seeds - 1,
+                bug.invariant(),
+                otherFailures.isEmpty() ? "none" : otherFailures);
+    }
+
+    private Verdict confirm(PlantedBug bug, long seed) {
+        Optional<Throwable> control = controlRuns.computeIfAbsent(seed, this::failureOf);
+        if (control.isPresent()) {
+            return Verdict.fail(bug, "seed %d also fails without the bug: %s", seed, control.get());
+        }
+        String hint = seed == bug.seed() ? "" : " (the recorded seed is " + bug.seed() + ")";
+        return Verdict.pass(bug, "seed %d violates %s%s", seed, bug.invariant(), hint);
+    }
+
+    private Optional<Throwable> failureOf(long seed) {
+        try {
+            run.withSeed(seed);
+            return Optional.empty();
+        } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
+            return Optional.of(
+                    causeOfType(e, LinkageError.class)
+                            .or(() -> causeOfType(e, ViolationException.class))
+                            .orElse(e));
+        }
+    }
+
+    private static Optional<Throwable> causeOfType(Throwable failure, Class<?> type) {
+        Throwable cause = failure;
+        while (cause != null && !type.isInstance(cause)) {
+            cause = cause.getCause();
+        }
+        return Optional.ofNullable(cause);
+    }
+
+    private static String nameOf(Throwable failure) {
+        return failure instanceof ViolationException violation
+                ? violation.invariant()
+                : failure.getClass().getSimpleName();
+    }
+}

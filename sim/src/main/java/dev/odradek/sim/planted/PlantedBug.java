@@ -1,0 +1,56 @@
+package dev.odradek.sim.planted;
+
+import java.util.List;
+
+/// A known bug, the edits that recreate it, and the invariant that must find it.
+///
+/// @param fault the number of its row in `sim/faults.md`
+/// @param name unique within its [PlantedBugSuite]
+/// @param description the source of the bug, and its effect
+/// @param invariant the name that a [dev.odradek.sim.ViolationException] must have
+/// @param seed the first seed to try; if it no longer finds the bug, the following ones are tried
+/// @param isMissedByUnitTests whether the module's unit tests pass with the bug
+public record PlantedBug(
+        int fault,
+        String name,
+        String description,
+        List<CodeEdit> edits,
+        String invariant,
+        long seed,
+        Tier tier,
+        boolean isMissedByUnitTests) {
+
+    /// The run that searches for a bug.
+    public enum Tier {
+        /// Every build. For bugs that a short search finds from any seed.
+        BUILD,
+        /// The tests tagged `long`. For bugs that need more seeds, or expensive ones.
+        LONG,
+        /// Only a search on request. For bugs that take minutes to find once their seed is stale.
+        SEARCH
+    }
+
+    /// A bug that still lacks its invariant.
+    public record Draft(int fault, String name, String description, List<CodeEdit> edits) {
+        public Draft describedAs(String text) {
+            return new Draft(fault, name, text, edits);
+        }
+
+        public Draft plantedBy(CodeEdit... changes) {
+            return new Draft(fault, name, description, List.of(changes));
+        }
+
+        public PlantedBug foundBy(String invariant, long seed, Tier tier) {
+            return new PlantedBug(fault, name, description, edits, invariant, seed, tier, false);
+        }
+    }
+
+    public static Draft bug(int fault, String name) {
+        return new Draft(fault, name, "", List.of());
+    }
+
+    /// The same bug, with the claim that no unit test of the module finds it.
+    public PlantedBug missedByUnitTests() {
+        return new PlantedBug(fault, name, description, edits, invariant, seed, tier, true);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.odradek.sim.planted;
+
+import dev.odradek.sim.planted.PlantedBug.Tier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The commands of a [PlantingJvm]. Each prints one line per bug.
+///
+/// ```
+/// tier TIER          searches for the bugs of one tier
+/// search [NAME...]   searches for these bugs, or all, in ten times as many seeds
+/// units              runs the unit tests with each bug that is marked as missed by them
+/// ```
+///
+/// `-Dplanted.seed=N` starts each search at seed N instead of the bug's recorded seed.
+final class PlantedBugCommands {
+    private static final int SEARCH_FACTOR = 10;
+
+    private final List<Simulation> simulations;
+    private final List<PlantedBug> bugs;
+    private final Predicate<String> isUnitTest;
+
+    PlantedBugCommands(List<Simulation> simulations, Predicate<String> isUnitTest) {
+        this.simulations = simulations;
+        this.bugs = simulations.stream().flatMap(each -> each.bugs().stream()).toList();
+        this.isUnitTest = isUnitTest;
+    }
+
+    /// @return whether every selected bug passed its check
+    boolean run(List<String> command) {
+        List<String> arguments = command.subList(1, command.size());
+        return switch (command.getFirst()) {
+            case "tier" -> search(bug -> bug.tier() == Tier.valueOf(arguments.getFirst()), 1);
+            case "search" -> search(named(arguments), SEARCH_FACTOR);
+            case "units" -> runUnitTests();
+            default -> throw new IllegalArgumentException("Unknown command: " + command);
+        };
+    }
+
+    private Predicate<PlantedBug> named(List<String> names) {
+        List<String> known = bugs.stream().map(PlantedBug::name).toList();
+        List<String> unknown = new ArrayList<>(names);
+        unknown.removeAll(known);
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "Unknown planted bugs " + unknown + "; the known ones are " + known);
+        }
+        return bug -> names.isEmpty() || names.contains(bug.name());
+    }
+
+    private boolean search(Predicate<PlantedBug> isSelected, int seedsFactor) {
+        boolean passed = true;
+        for (Simulation simulation : simulations) {
+            var search = new BugSearch(simulation.run());
+            int seeds = simulation.seedsMax() * seedsFactor;
+            passed &=
+                    checkEach(
+                            simulation.bugs().stream().filter(isSelected).toList(),
+                            bug ->
+                                    search.find(
+                                            bug, Long.getLong("planted.seed", bug.seed()), seeds));
+        }
+        return passed;
+    }
+
+    private boolean runUnitTests() {
+        List<PlantedBug> marked = bugs.stream().filter(PlantedBug::isMissedByUnitTests).toList();
+        return marked.isEmpty() || checkEach(marked, new UnitTests(isUnitTest)::miss);
+    }
+
+    private static boolean checkEach(List<PlantedBug> bugs, Function<PlantedBug, Verdict> check) {
+        boolean passed = true;
+        for (PlantedBug bug : bugs) {
+            Verdict verdict;
+            try {
+                verdict = check.apply(bug);
+            } catch (InvalidEditException e) {
+                verdict = Verdict.fail(bug, "%s", e.getMessage());
+            }
+            System.out.println(verdict.line());
+            passed &= verdict.passed();
+        }
+        return passed;
+    }
+}
