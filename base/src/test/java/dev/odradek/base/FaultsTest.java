@@ -1,95 +1,118 @@
 package dev.odradek.base;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.base.KnownFaults.Fault;
+import dev.odradek.base.KnownFaults.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Holds `sim/faults.md` to what it says: every known fault has a row, every row an answer, and
-/// every test that is named exists in some module.
+/// Checks [KnownFaults], and the page that shows them.
 class FaultsTest {
     private static final Path ROOT = Path.of("..");
-    private static final int FAULTS = 48;
-    private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| (.+) \\| (.+) \\|");
-    private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
+    private static final Path PAGE = ROOT.resolve("sim/faults.md");
+    private static final Path GENERATED_PAGE = Path.of("target", "faults.md");
+    private static final String INTRODUCTION =
+            """
+            # Faults that other brokers shipped
+
+            Each row is a fault that a broker had in production, with the tests that would find it here. Many are also
+            [planted](planted-bugs.md) under their numbers. KAFKA, KIP and CVE numbers refer to Apache Kafka.
+
+            `FaultsTest` generates this page from `KnownFaults`, and fails if a named test does not exist.
+            """;
+    private static final List<Fault> FAULTS =
+            KnownFaults.SECTIONS.stream().flatMap(section -> section.faults().stream()).toList();
 
     @Test
-    void everyFaultHasOneRow() throws IOException {
-        assertThat(rows().stream().map(row -> Integer.parseInt(row.group(1))))
-                .containsExactlyElementsOf(IntStream.rangeClosed(1, FAULTS).boxed().toList());
+    void numbersAreConsecutive() {
+        assertThat(FAULTS.stream().map(Fault::number))
+                .containsExactlyElementsOf(
+                        IntStream.rangeClosed(1, FAULTS.size()).boxed().toList());
     }
 
     @Test
-    void everyRowHasAnAnswer() throws IOException {
-        for (Matcher row : rows()) {
-            String answer = row.group(3);
-            assertThat(
-                            TEST.matcher(answer).find()
-                                    || answer.startsWith("not ours, because ")
-                                    || answer.startsWith("later"))
-                    .as("fault %s is answered by a test, 'not ours, because' or 'later'", row)
-                    .isTrue();
-        }
+    void everyFaultHasTestsOrIsImpossible() {
+        assertThat(FAULTS)
+                .noneMatch(fault -> fault.tests().isEmpty() && fault.whyImpossible().isEmpty());
     }
 
     @Test
     void everyNamedTestExists() throws IOException {
-        Map<String, String> sources = testSources();
-        for (Matcher row : rows()) {
-            Matcher test = TEST.matcher(row.group(3));
-            while (test.find()) {
-                assertThat(sources)
-                        .as("the test class of fault %s", row.group(1))
-                        .containsKey(test.group(1));
-                assertThat(sources.get(test.group(1)))
-                        .as("fault %s: the test of this name", row.group(1))
-                        .contains("void " + test.group(2) + "(");
+        List<Path> sources = testSources(ROOT);
+        List<String> missing = new ArrayList<>();
+        for (Fault fault : FAULTS) {
+            for (String test : fault.tests()) {
+                if (!isDeclared(test, sources)) {
+                    missing.add(test);
+                }
             }
         }
+        assertThat(missing).as("tests that KnownFaults names, but that do not exist").isEmpty();
     }
 
-    private static List<Matcher> rows() throws IOException {
-        var rows = new ArrayList<Matcher>();
-        for (String line : Files.readAllLines(ROOT.resolve("sim/faults.md"))) {
-            Matcher row = ROW.matcher(line);
-            if (row.matches()) {
-                rows.add(row);
+    @Test
+    void pageShowsTheList() throws IOException {
+        Files.writeString(
+                GENERATED_PAGE,
+                KnownFaults.SECTIONS.stream()
+                        .map(FaultsTest::table)
+                        .collect(joining("", INTRODUCTION, "")));
+
+        assertThat(PAGE)
+                .as("to update the page, copy %s", GENERATED_PAGE.toAbsolutePath())
+                .hasSameTextualContentAs(GENERATED_PAGE);
+    }
+
+    private static String table(Section section) {
+        String head =
+                "\n## " + section.title() + "\n| no. | fault | tests |\n| --- | --- | --- |\n";
+        return section.faults().stream().map(FaultsTest::row).collect(joining("", head, ""));
+    }
+
+    private static String row(Fault fault) {
+        String tests =
+                fault.tests().isEmpty()
+                        ? "none, because " + fault.whyImpossible()
+                        : fault.tests().stream().collect(joining("`, `", "`", "`"));
+        return "| " + fault.number() + " | " + fault.description() + " | " + tests + " |\n";
+    }
+
+    private static boolean isDeclared(String test, List<Path> sources) throws IOException {
+        int dot = test.indexOf('.');
+        String fileName = test.substring(0, dot) + ".java";
+        String declaration = "void " + test.substring(dot + 1) + "(";
+        for (Path source : sources) {
+            if (source.endsWith(fileName) && Files.readString(source).contains(declaration)) {
+                return true;
             }
         }
-        return rows;
+        return false;
     }
 
-    /// The sources of all tests, by the name of the class; of several classes of one name all
-    /// sources.
-    private static Map<String, String> testSources() throws IOException {
-        var sources = new HashMap<String, String>();
-        for (Path module : modules()) {
-            Path tests = module.resolve("src/test/java");
-            if (!Files.isDirectory(tests)) {
-                continue;
+    /// The test sources of a Maven module, and of the modules nested in it.
+    private static List<Path> testSources(Path module) throws IOException {
+        List<Path> sources = new ArrayList<>();
+        Path tests = module.resolve("src/test/java");
+        if (Files.isDirectory(tests)) {
+            try (Stream<Path> files = Files.walk(tests)) {
+                files.forEach(sources::add);
             }
-            try (var files = Files.walk(tests)) {
-                for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {
-                    String name = file.getFileName().toString().replace(".java", "");
-                    sources.merge(name, Files.readString(file), String::concat);
+        }
+        try (Stream<Path> children = Files.list(module)) {
+            for (Path child : children.toList()) {
+                if (Files.exists(child.resolve("pom.xml"))) {
+                    sources.addAll(testSources(child));
                 }
             }
         }
         return sources;
-    }
-
-    private static List<Path> modules() throws IOException {
-        try (var folders = Files.list(ROOT)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("pom.xml"))).toList();
-        }
     }
 }

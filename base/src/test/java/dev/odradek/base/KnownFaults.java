@@ -1,0 +1,340 @@
+package dev.odradek.base;
+
+import java.util.List;
+
+/// Faults that brokers had in production, with the tests that would find them here. [FaultsTest]
+/// generates `sim/faults.md` from this list.
+final class KnownFaults {
+    record Section(String title, List<Fault> faults) {}
+
+    /// @param tests as `Class.method`, in any module
+    /// @param whyImpossible empty unless the design rules the fault out
+    record Fault(int number, String description, List<String> tests, String whyImpossible) {}
+
+    static final List<Section> SECTIONS =
+            List.of(
+                    section(
+                            "Replication and truncation",
+                            tested(
+                                    1,
+                                    "KIP-101: truncation to the high watermark loses or forks committed records",
+                                    "Kip595Test.aReplicaWithAForeignTailIsToldWhereItParts",
+                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                            tested(
+                                    2,
+                                    "KAFKA-6361, KIP-279: a leader that does not know the follower's epoch",
+                                    "LeaderEpochsTest.theEndOfAnEpochIsTheStartOfTheNext",
+                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                            tested(
+                                    3,
+                                    "KAFKA-7164: a follower that misses an epoch change does not truncate",
+                                    "PowerCutTest.whatWasTruncatedDoesNotComeBackBehindNewerRecords",
+                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                            tested(
+                                    4,
+                                    "KAFKA-7395, KIP-320: reads that are not fenced by the leader's epoch",
+                                    "PartitionTest.aClientIsFencedByTheEpochItBelievesIn"),
+                            tested(
+                                    5,
+                                    "KAFKA-9338: an incremental fetch session forgets the epoch",
+                                    "QuietPartitionsTest.anEpochThatTheFetcherDoesNotKnowIsFenced"),
+                            tested(
+                                    6,
+                                    "KAFKA-7128: a follower joins the ISR before it has reached the"
+                                            + " epoch's start",
+                                    "FollowersTest.nobodyJoinsBeforeItHasReachedTheStartOfTheEpoch"),
+                            tested(
+                                    7,
+                                    "KAFKA-13916, KIP-841, KIP-903: fenced or restarted replicas in the ISR",
+                                    "TopicControlTest.fencedBrokersGetReplicasOnlyWhenNoOthersAreLeftAndNeverLead",
+                                    "FollowersTest.whoIsFencedNeitherJoinsNorHoldsTheOthersUp",
+                                    "InSyncReplicasTest.aReplicaThatHasRestartedSinceItWasInSyncStaysOut"),
+                            tested(
+                                    8,
+                                    "KIP-966: the last in-sync replica comes back empty and leads",
+                                    "ControllerTest.theLastReplicaStaysEligibleWhenItsBrokerIsFencedAndLeadsAgainWhenItComesBack",
+                                    "FollowersTest.withTooFewInSyncNothingIsCommittedThoughAllHaveIt"),
+                            tested(
+                                    9,
+                                    "KAFKA-14704: the leader's high watermark is taken before the"
+                                            + " divergence is seen",
+                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                            tested(
+                                    10,
+                                    "KAFKA-13091, KAFKA-15021: the high watermark does not move when the"
+                                            + " ISR shrinks",
+                                    "FollowersTest.theControllersRemovalOfAFencedFollowerCommitsAtOnce"),
+                            tested(
+                                    11,
+                                    "KAFKA-9491, KAFKA-12153: a full truncation moves some of the offsets only",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "LogLifecycleTest.aFollowerStartsOverWhereTheLeaderDoes"),
+                            tested(
+                                    12,
+                                    "KAFKA-5634: a segment that is not replicated yet is deleted",
+                                    "RetentionTest.whatReachesTheHighWatermarkStays",
+                                    "LogLifecycleTest.nothingAboveTheHighWatermarkGoes"),
+                            tested(
+                                    13,
+                                    "KAFKA-1647, KAFKA-769: the checkpointed high watermark is lost in a crash",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                            tested(
+                                    14,
+                                    "KAFKA-12460, KAFKA-12619: a quorum truncates below its high"
+                                            + " watermark, or shows one too early",
+                                    "RaftPaperTest.recordsOfOldEpochsCommitOnlyWithOneOfTheLeadersEpoch",
+                                    "RandomScheduleTest.threeVotersStaySafeAndRecover"),
+                            tested(
+                                    15,
+                                    "KAFKA-14077, KIP-853: a reformatted voter votes as the old one;"
+                                            + " KAFKA-20740: two voter changes at once when one times out",
+                                    "Kip853Test.aVoteMeantForAnotherReplicaIsRefused",
+                                    "Kip853Test.aReformattedVotersFetchesCommitNothing",
+                                    "ReconfigurationTest.aChangeThatTimedOutStillKeepsTheNextOneOff"),
+                            tested(
+                                    16,
+                                    "KAFKA-16541, KAFKA-16424: checkpoint files that are not durable, or"
+                                            + " outlive their partition",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "PowerCutTest.aNewLogInheritsNothingFromADroppedOneOfItsName",
+                                    "LogMoveTest.checkpointsOfTheOldDirectoryForgetTheLog"),
+                            tested(
+                                    17,
+                                    "KAFKA-3968, KAFKA-10101, KAFKA-9892, KAFKA-20979: names, recovered"
+                                            + " records, snapshots, indexes that are not flushed",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "PowerCutTest.aCleanStopIsOneAfterAPowerCutToo",
+                                    "PowerCutTest.whatWasFlushedOfANewLogIsThereAndKnowsItsTopic"),
+                            tested(
+                                    18,
+                                    "KAFKA-10471, Redpanda #9711: a crash is taken for a clean stop, a"
+                                            + " truncated segment for a flushed one",
+                                    "CrashRecoveryTest.cleanMarkerIsDeletedBeforeAnythingIsWritten",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                            tested(
+                                    19,
+                                    "KAFKA-10778: appends go on after a write error; PostgreSQL's fsync"
+                                            + " of 2018: a failed write-back that is never reported",
+                                    "DiskFailureTest.aFullDiskTearsNothingAndTakesAppendsAgainWhenThereIsSpace",
+                                    "DiskFailureTest.nothingIsAppendedBehindATailThatCouldNotBeCut",
+                                    "DiskFailureTest.afterAFailedFlushNothingIsAcknowledged",
+                                    "PowerCutTest.afterAFailedFlushNoLaterOneSucceeds",
+                                    "FailedWriteBackTest.whatCountsAsFlushedIsThereAfterAPowerCut"),
+                            tested(
+                                    20,
+                                    "KAFKA-13070, KAFKA-13315: the order of shutdown steps makes the"
+                                            + " shutdown unclean",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                            tested(
+                                    21,
+                                    "KAFKA-12520, KAFKA-5829: recovery reads every segment",
+                                    "PageCacheTrustTest.sealedSegmentsAreTakenAsTheyAre"),
+                            tested(
+                                    22,
+                                    "KAFKA-16234: a partition of a failed directory is created again"
+                                            + " elsewhere, empty",
+                                    "DirectoryFailureTest.whatMayLieInAnOfflineDirectoryIsNotMadeAgainElsewhere",
+                                    "FailedDirectoryTest.theOtherDirectoryServesAndARestartBringsTheFailedOneBack",
+                                    "LogMoveTest.aSourceThatFailsLeavesTheCopyForWhenItIsBack"),
+                            tested(
+                                    23,
+                                    "KAFKA-4384: a corrupt batch from the leader stops the fetcher",
+                                    "LogLifecycleTest.aFollowerTakesWholeBatchesAndRefusesDamagedOnes",
+                                    "ReplicationTest.aDamagedBatchIsNeverAppendedAndOtherPartitionsGoOn"),
+                            tested(
+                                    24,
+                                    "CVE-2018-1288: a client that fetches as a replica interferes with"
+                                            + " replication",
+                                    "ReplicationTest.whoOnlyClaimsToBeAReplicaIsRefusedAndCommitsNothing",
+                                    "FollowersTest.whoIsNoReplicaIsRefusedAndMovesNothing"),
+                            tested(
+                                    25,
+                                    "Redpanda #5090, #17260, #15112, #29849: a leader without its data, a"
+                                            + " default epoch, wrong ends of epochs, an index not truncated with its"
+                                            + " log",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "LeaderEpochsTest.whatABatchSaysOfItsEpochIsTrue",
+                                    "LogLifecycleTest.anEpochInWhichNothingWasWrittenLeavesThoseBeforeItAlone",
+                                    "ReplicaApplierTest.nothingIsLedByMetadataOfAnEarlierLife"),
+                            tested(
+                                    26,
+                                    "Jepsen on NATS: bit rot or a truncated file on a minority spreads to"
+                                            + " all replicas",
+                                    "CrashRecoveryTest.aByteFlippedAnywhereInTheLastBatchCutsIt",
+                                    "CrashRecoveryTest.aSegmentThatLostItsEndEndsTheLog",
+                                    "ReplicationTest.aDamagedBatchIsNeverAppendedAndOtherPartitionsGoOn")),
+                    section(
+                            "Idempotence and transactions",
+                            tested(
+                                    27,
+                                    "KIP-890, KAFKA-14402, KIP-447: a late produce or marker lands in the"
+                                            + " next transaction, offsets are read before their transaction has"
+                                            + " ended",
+                                    "TransactionsTest.withTheNewerProtocolAMarkerNeedsAHigherEpoch",
+                                    "ProducerStatesTest.aTransactionBeginsOnlyWithTheGuardOfItsVerification",
+                                    "ProducerStatesTest.aProducerThatWasReplacedIsNotVerified",
+                                    "TransactionalProduceTest.aTransactionThatEndsDuringTheQuestionTakesNothingMore",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                            tested(
+                                    28,
+                                    "KAFKA-18660, KAFKA-19367, KAFKA-9666: producer epochs that overflow,"
+                                            + " or rise though the log rejected the write",
+                                    "TransactionCoordinatorShardTest.theLastEpochEndsInAnotherProducerId",
+                                    "TransactionCoordinatorShardTest.anEndAtTheLastEpochMayBeAskedForTwice",
+                                    "TransactionCoordinatorShardTest.anEpochIsNotRaisedThatTheLogRefused",
+                                    "TransitionsAgreeWithKafkaTest.theRecordsAreKafkas"),
+                            impossible(
+                                    29,
+                                    "KAFKA-15653: a callback uses another thread's buffers",
+                                    "no buffer is bound to a thread: a request's frame is held until its"
+                                            + " response"),
+                            tested(
+                                    30,
+                                    "KAFKA-7190, KAFKA-6003, KAFKA-7298, KIP-360: producer state against"
+                                            + " retention and truncation",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "ProducerStatesTest.anUnknownProducerMayStartAnywhere",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                            tested(
+                                    31,
+                                    "KAFKA-9144: producers with a recent marker expire",
+                                    "LogLifecycleTest.producersThatWereIdleTooLongAreForgotten",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                            tested(
+                                    32,
+                                    "KAFKA-14920, KAFKA-7692, KAFKA-6683: sequences that wrap, state that"
+                                            + " moves before the append has succeeded",
+                                    "ProducerStatesTest.sequencesWrapAfterTheLargest",
+                                    "TransactionalProduceTest.whatComesBehindAVerificationKeepsItsPlace",
+                                    "TransactionalProduceTest.whatComesBehindARefusedBatchIsNotTakenForTheFirst",
+                                    "DiskFailureTest.aRefusedAppendChangesNoProducer",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                            tested(
+                                    33,
+                                    "KAFKA-16352, KAFKA-10080: a transaction is completed twice, or never",
+                                    "TransactionCoordinatorShardTest.aTransactionIsCompletedOnceHoweverOftenItsMarkersAreAnswered",
+                                    "TransactionCoordinatorShardTest.aCompletionThatTheLogRefusedIsTriedAgain",
+                                    "TransactionCoordinatorTest.aTransactionEndsThoughItsCoordinatorMoves"),
+                            tested(
+                                    34,
+                                    "KAFKA-7866, KAFKA-8803: the last stable offset ahead of the index;"
+                                            + " durations by the wall clock",
+                                    "TransactionCoordinatorShardTest.aTransactionThatTakesTooLongIsAbortedAndItsProducerFenced",
+                                    "TransactionsTest.readersOfCommittedDataAreToldWhatWasAborted",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                            tested(
+                                    35,
+                                    "KAFKA-8335, KAFKA-5490, KAFKA-4529, KAFKA-9133: the cleaner against"
+                                            + " producers, markers and the log's start",
+                                    "CleanerTest.lastBatchOfALiveProducerLeavesItsSequence",
+                                    "CleanerTest.tombstoneStaysUntilItsDeleteHorizonThenGoes",
+                                    "CleanerTest.truncationMakesDirtyWhatIsWrittenAgain",
+                                    "CleanerOracleTest.weLeaveTheFilesThatKafkaLeaves",
+                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                            tested(
+                                    36,
+                                    "Redpanda #3038, AutoMQ #437: a duplicate gets another offset in the"
+                                            + " response, producer state does not move",
+                                    "ProducerStatesTest.theLastTenBatchesAreKnown",
+                                    "PartitionLogTest.aRepeatedBatchIsAnsweredWithItsFirstOffsets",
+                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState",
+                                    "LogMoveTest.theLastBatchesOfAProducerMoveAlong",
+                                    "LogMoveTest.anOpenTransactionMovesAlong"),
+                            tested(
+                                    37,
+                                    "KAFKA-19012 (CVE-2026-35554): a buffer goes back to its pool while"
+                                            + " it is being sent",
+                                    "FileAnswersTest.everythingIsReleased",
+                                    "FileAnswersTest.aClientThatLeavesInTheMiddleReleasesAll")),
+                    section(
+                            "Groups, sessions, metadata",
+                            tested(
+                                    38,
+                                    "KAFKA-8069, KAFKA-12890, KIP-345, KAFKA-4175: offsets expire early,"
+                                            + " rebalances hang, static members are duplicated, threads of one"
+                                            + " process have the same standby task",
+                                    "CommittedOffsetsTest.offsetsOfAGroupExpireFromWhenItBecameEmpty",
+                                    "ClassicGroupTest.aMemberThatNeverSyncsIsOut",
+                                    "ClassicGroupTest.aStaticMemberComesBackWithoutARebalance",
+                                    "StreamsGroupScheduleTest.lawsHoldWhateverMembersDo"),
+                            tested(
+                                    39,
+                                    "clients that never reuse sessions use up the fetch sessions",
+                                    "FetchSessionsTest.withoutSlotsThereIsNoSession",
+                                    "FetchSessionsTest.theOneUnusedForLongestGoesFirst"),
+                            tested(
+                                    40,
+                                    "KAFKA-13698, KAFKA-3396, CVE-2026-41115: checks against the wrong"
+                                            + " name or operation",
+                                    "StandardAuthorizerAgreesWithKafkaTest.everyQuestionGetsTheSameAnswer",
+                                    "RulesTest.thePageShowsTheTable",
+                                    "AuthorizationIT.whoMayNotDoSomethingGetsTheAnswerOfKafka"),
+                            tested(
+                                    41,
+                                    "KAFKA-16570: a successful response has UNKNOWN_SERVER_ERROR",
+                                    "DataPathHandlersTest.badInputGetsKafkasCodeAndNeverMinusOne")),
+                    section(
+                            "Limits",
+                            tested(
+                                    42,
+                                    "KAFKA-4451, KAFKA-5413, KAFKA-6264: offsets that do not fit a segment",
+                                    "LogLifecycleTest.aSegmentRollsBeforeItsOffsetsNoLongerFit"),
+                            tested(
+                                    43,
+                                    "KAFKA-14991, KIP-937: timestamps from the future block retention",
+                                    "BatchValidatorTest.timestampsOutOfBoundsAreRefusedRecordByRecord"),
+                            impossible(
+                                    44,
+                                    "KAFKA-6927, KIP-283: conversion loads all records into memory",
+                                    "there is no down-conversion for old clients: Kafka 4 rejects them"),
+                            tested(
+                                    45,
+                                    "KAFKA-99 and others: huge or corrupt requests crash the broker",
+                                    "BadFramesTest.announcedBytesTakeNoMemoryBeforeTheyCome",
+                                    "BadFramesTest.aFrameOfEmptyTagsIsRefusedCheaply",
+                                    "HostileCompressionTest.aGibibyteInAFewKilobytesOfZstdIsRefusedAtTheBound")),
+                    section(
+                            "Share groups",
+                            tested(
+                                    46,
+                                    "KAFKA-18494, KAFKA-18084, KAFKA-17796, KAFKA-19972: records skipped"
+                                            + " by a new leader, handed out before their release is kept, held"
+                                            + " forever, or delivered forever; leaders that are not fenced",
+                                    "InFlightRecordsAgreeWithKafkaTest.anyOrderOfEvents",
+                                    "ShareGroupScheduleTest.lawsHoldWhateverMembersDo"),
+                            tested(
+                                    47,
+                                    "KAFKA-20742, and other faults of Kafka 4.3: records skipped in an"
+                                            + " added partition or before the first acknowledgement; a stall after"
+                                            + " records in flight are deleted, or after a group is created again;"
+                                            + " settled records delivered again after a late write or reset",
+                                    "ShareStateInitializationTest.addedPartitionStartsAtZeroAlsoAfterFailureAndFailover",
+                                    "ShareFetchServiceTest.storesStartOffsetBeforeFirstDelivery",
+                                    "InFlightRecordsTest.continuesAtLogStartWhateverStateItFallsIn",
+                                    "ShareStateInitializationTest.newGroupOvertakesEpochOfDeletedGroup",
+                                    "ShareCoordinatorShardTest.ignoresDuplicateResetAfterProgress")),
+                    section(
+                            "Slow disks and peers",
+                            tested(
+                                    48,
+                                    "earlier releases of Odradek: a slow or stalled log directory, or a"
+                                            + " slow follower, blocks event loops, workers, metadata or request"
+                                            + " memory that others need; a stalled directory keeps its partitions,"
+                                            + " or takes the last replica offline",
+                                    "SlowSimulationTest.healthyRequestsAreServedBesideSlowParts")));
+
+    private KnownFaults() {}
+
+    private static Section section(String title, Fault... faults) {
+        return new Section(title, List.of(faults));
+    }
+
+    private static Fault tested(int number, String description, String... tests) {
+        return new Fault(number, description, List.of(tests), "");
+    }
+
+    private static Fault impossible(int number, String description, String reason) {
+        return new Fault(number, description, List.of(), reason);
+    }
+}
