@@ -16,6 +16,7 @@
 #   bin/odradek-simulate.sh --bugs NAME...          searches for these
 #   bin/odradek-simulate.sh --quorum --bugs ...     the same in quorums
 #
+# COUNT is a number of seeds, or a duration such as 90s, 10m or 2h.
 # The last three are described in sim/planted-bugs.md.
 #
 # SIMULATE_OPTS=-Dtrace=true tells what happens in a seed, -Dall=true goes on after one that fails.
@@ -40,32 +41,30 @@ module=broker
 package=dev.odradek.broker.simulation
 main=SimulateClusters
 bugs=PlantedClusterBugsTest
-if [ "${1:-}" = --quorum ]; then
-    module=raft
-    package=dev.odradek.raft.simulation
-    main=SimulateQuorums
-    bugs=PlantedQuorumBugsTest
-    shift
-elif [ "${1:-}" = --transactions ]; then
-    SIMULATE_OPTS="-Dtransactions=true ${SIMULATE_OPTS:-}"
-    shift
-elif [ "${1:-}" = --groups ]; then
-    SIMULATE_OPTS="-Dgroups=true ${SIMULATE_OPTS:-}"
-    shift
-elif [ "${1:-}" = --shares ]; then
-    SIMULATE_OPTS="-Dshares=true ${SIMULATE_OPTS:-}"
-    shift
-elif [ "${1:-}" = --slow ]; then
-    SIMULATE_OPTS="-Dslow=true ${SIMULATE_OPTS:-}"
-    shift
-fi
+case ${1:-} in
+    --quorum)
+        module=raft
+        package=dev.odradek.raft.simulation
+        main=SimulateQuorums
+        bugs=PlantedQuorumBugsTest
+        shift
+        ;;
+    --transactions | --groups | --shares | --slow)
+        SIMULATE_OPTS="-D${1#--}=true ${SIMULATE_OPTS:-}"
+        shift
+        ;;
+esac
 if [ $# -lt 2 ] && [ "${1:-}" != --bugs ]; then
-    sed -n 2,22p bin/odradek-simulate.sh | cut -c3- >&2
+    sed -n '2,/^[^#]/s/^# \{0,1\}//p' bin/odradek-simulate.sh >&2
     exit 2
 fi
 classes=$module/target/test-classes
 for each in base sim wire log raft groups broker; do
     classes+=:$each/target/classes
+done
+# The modules of the broker, and their test fixtures.
+for each in broker/*/target/classes broker/*/target/test-classes; do
+    [ ! -d "$each" ] || classes+=:$each
 done
 if [ ! -d "$module/target/test-classes" ] || [ ! -d broker/target/lib ]; then
     echo "There is no build yet: mvn -q package -DskipTests" >&2

@@ -1,0 +1,78 @@
+package dev.odradek.sim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+
+/// Runs a simulation with consecutive seeds on all processors, for `bin/odradek-simulate.sh`. It
+/// stops at the first failure, unless `-Dall=true` is set.
+public final class SeedSweep {
+    private final boolean continuesAfterFailure = Boolean.getBoolean("all");
+    private final long startNanos = System.nanoTime();
+    private final AtomicLong started = new AtomicLong();
+    private final AtomicLong finished = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
+    private final long first;
+    private final long countMax;
+    private final long nanosMax;
+
+    /// @param extent a number of seeds such as `1000`, or a duration such as `90s`, `10m` or `2h`,
+    ///   after which no further seed is started
+    public SeedSweep(long first, String extent) {
+        boolean isCount = extent.matches("\\d+");
+        this.first = first;
+        this.countMax = isCount ? Long.parseLong(extent) : Long.MAX_VALUE;
+        this.nanosMax = isCount ? Long.MAX_VALUE : Duration.parse("PT" + extent).toNanos();
+    }
+
+    /// Prints each failure, and then a summary.
+    ///
+    /// @param simulation runs one seed, and throws if it fails
+    /// @param command returns the command that repeats a seed
+    /// @return whether all seeds passed
+    public boolean run(LongConsumer simulation, LongFunction<String> command)
+            throws InterruptedException {
+        List<Thread> workers = new ArrayList<>();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+            workers.add(Thread.ofPlatform().start(() -> work(simulation, command)));
+        }
+        for (Thread worker : workers) {
+            worker.join();
+        }
+        System.out.printf(
+                "Seeds %d to %d: %s%n",
+                first,
+                first + finished.get() - 1,
+                failures.get() == 0 ? "no violation" : failures.get() + " failed");
+        return failures.get() == 0;
+    }
+
+    private void work(LongConsumer simulation, LongFunction<String> command) {
+        while (System.nanoTime() - startNanos < nanosMax
+                && (continuesAfterFailure || failures.get() == 0)) {
+            long index = started.getAndIncrement();
+            if (index >= countMax) {
+                return;
+            }
+            long seed = first + index;
+            try {
+                simulation.accept(seed);
+            } catch (Throwable e) {
+                report(seed, e, command.apply(seed));
+            }
+            finished.incrementAndGet();
+        }
+    }
+
+    private synchronized void report(long seed, Throwable failure, String command) {
+        failures.incrementAndGet();
+        System.out.printf("Seed %d: %s%n", seed, failure);
+        if (!continuesAfterFailure) {
+            failure.printStackTrace(System.out);
+        }
+        System.out.println("Repeat with: " + command);
+    }
+}
