@@ -7,11 +7,35 @@ import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.Sample;
 import dev.odradek.benchmarks.work.Pace;
+import dev.odradek.benchmarks.work.Serving;
+import dev.odradek.benchmarks.work.Work;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The load generator against a real node, so that it cannot rot; what it costs is not asserted.
 class ServingIT {
     @Test
+    void smallestLoadIsMeasured() throws Exception {
+        var findings = new Findings();
+        List<Work> smallest =
+                BenchmarkPlan.warmUp().works().stream()
+                        .filter(work -> work.name().equals("one-record"))
+                        .toList();
+        var pace =
+                new Pace(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ZERO, 0.001, true);
+
+        new Serving(smallest).run(Peer.odradek(), 1, pace, findings, _ -> {});
+
+        assertThat(findings.refusals()).isEmpty();
+        assertThat(findings.figures().stream().map(Figure::key))
+                .contains("cold-start/wall", "one-record/p99");
+        assertThat(findings.samples()).allSatisfy(ServingIT::isPlausible);
+    }
+
+    @Test
+    @Tag("long")
     void aShortRoundGivesFiguresAndRefusesNothing() throws Exception {
         var findings = new Findings();
 

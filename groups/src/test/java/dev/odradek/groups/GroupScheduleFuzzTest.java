@@ -1,5 +1,6 @@
 package dev.odradek.groups;
 
+import dev.odradek.sim.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -10,14 +11,6 @@ import org.junit.jupiter.api.Test;
 class GroupScheduleFuzzTest {
     @Test
     void invariantsHoldWhateverMembersDo() {
-        long first = Long.getLong("seed", 1);
-        long last = Long.getLong("seed", 300);
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                new GroupSchedule(new Random(seed)).run(400);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + seed, e);
-            }
-        }
+        Seeds.forEach(150, seed -> new GroupSchedule(new Random(seed)).run(400));
     }
 }

@@ -25,6 +25,9 @@ final class CleanerCrashTest {
     /// Two groups: the segments of the first fit into one.
     private static final LogConfig CONFIG = COMPACT.with(COMPACT.segments().withSegmentBytes(600));
 
+    /// Distance between the changes that are tried. `-Dthorough=true` tries each one.
+    private static final int STRIDE = Boolean.getBoolean("thorough") ? 1 : 5;
+
     @TempDir Path path;
 
     private Map<String, String> expectedTable;
@@ -78,25 +81,25 @@ final class CleanerCrashTest {
     void processThatDiesAnywhereLosesNothing() throws IOException {
         Path origin = path.resolve("origin");
         fill(origin);
-        int deaths = 0;
+        int changes = 0;
         while (true) {
-            Path directory = path.resolve("run" + deaths);
+            Path directory = path.resolve("run" + changes);
             copy(origin, directory);
             var disk = new HaltingDisk();
             TestNode node = nodeAt(directory, disk);
             PartitionLog log = node.start();
             log.highWatermark(log.logEndOffset());
             disk.changes.clear();
-            disk.dieAfter(deaths);
+            disk.dieAfter(changes);
             clean(node);
             node.kill();
             if (!disk.isDead()) {
                 break;
             }
             assertNothingIsLost(directory, "died after " + disk.changes);
-            deaths++;
+            changes += STRIDE;
         }
-        assertThat(deaths).isGreaterThan(30);
+        assertThat(changes).isGreaterThan(30);
     }
 
     /// As above, and once more while what the first death left is put in order.
@@ -137,7 +140,7 @@ final class CleanerCrashTest {
                 assertIsWhole(
                         directory, "died after " + disk.changes + " and after " + again.changes);
             }
-            first += 4;
+            first += 4 * STRIDE;
         }
     }
 
@@ -145,7 +148,7 @@ final class CleanerCrashTest {
     void diskThatFailsAnywhereLosesNothing() throws IOException {
         Path origin = path.resolve("origin");
         fill(origin);
-        for (int changes = 0; ; changes++) {
+        for (int changes = 0; ; changes += STRIDE) {
             Path directory = path.resolve("run" + changes);
             copy(origin, directory);
             var disk = new HaltingDisk();

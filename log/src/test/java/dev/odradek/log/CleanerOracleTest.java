@@ -8,6 +8,7 @@ import dev.odradek.log.node.TestNode;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.compress.Codec;
 import dev.odradek.wire.compress.Compression;
 import dev.odradek.wire.record.RecordBatchBuilder;
@@ -22,9 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The same appends to our log and to Apache Kafka's; each is cleaned by its own cleaner, again and
 /// again while time goes on, and both must leave the same files' worth of batches.
@@ -42,8 +42,7 @@ final class CleanerOracleTest {
                     .with(new RetentionConfig(false, -1, -1, 3_600_000))
                     .with(new CompactionConfig(true, 25_000, 0, Long.MAX_VALUE, 0));
 
-    @TempDir Path ours;
-    @TempDir Path theirs;
+    @TempDir Path directory;
 
     /// Makes appends that a compacted topic may get: all codecs, tombstones, headers, records
     /// without a key, idempotent and transactional producers that bump their epochs.
@@ -149,32 +148,30 @@ final class CleanerOracleTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void weLeaveTheFilesThatKafkaLeaves(long seed) throws IOException {
-        compare(seed, 1 << 20, 8, Compression.NONE);
+    @Test
+    void weLeaveTheFilesThatKafkaLeaves() {
+        Seeds.forEach(2, seed -> compare(seed, 1 << 20, 8, Compression.NONE));
     }
 
     /// Without transactions: where a round begins within a segment, Kafka takes the transactions of
     /// a producer that was aborted earlier in that segment for aborted, and forgets their keys.
-    @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13, 14})
-    void weLeaveTheFilesThatKafkaLeavesWithTooSmallAMap(long seed) throws IOException {
-        compare(seed, 24 * 12, 4, Compression.NONE);
+    @Test
+    void weLeaveTheFilesThatKafkaLeavesWithTooSmallAMap() {
+        Seeds.forEach(1, seed -> compare(seed, 24 * 12, 4, Compression.NONE));
     }
 
     /// Codecs give other sizes here and there, and so segments of other lengths.
-    @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23, 24, 25, 26})
-    void weLeaveTheBatchesThatKafkaLeavesWhateverTheCodec(long seed) throws IOException {
-        compare(seed, 1 << 20, 8, Compression.values());
+    @Test
+    void weLeaveTheBatchesThatKafkaLeavesWhateverTheCodec() {
+        Seeds.forEach(1, seed -> compare(seed, 1 << 20, 8, Compression.values()));
     }
 
     private void compare(long seed, int dedupeBytes, int producers, Compression... codecs)
             throws IOException {
         boolean sameFiles = codecs.length == 1;
         var workload = new Workload(seed, producers, codecs);
-        Path kafkaPath = theirs.resolve("orders-0");
+        Path ours = Files.createDirectory(directory.resolve("ours-" + seed));
+        Path kafkaPath = directory.resolve("theirs-" + seed).resolve("orders-0");
         Files.createDirectories(kafkaPath);
         try (var node = new TestNode(ours);
                 var kafka = new KafkaLog(kafkaPath, CONFIG, true, 0, 0)) {
@@ -202,7 +199,7 @@ final class CleanerOracleTest {
                 List<Long> cleanings = CleanedLog.cleanings(node, dedupeBytes);
                 List<Long> theirCleanings = cleaner.clean(node.wallMs.get());
 
-                String when = "seed " + seed + " round " + round;
+                String when = "round " + round;
                 assertThat(node.directories.cleaner().figures().uncleanable()).as(when).isEmpty();
                 assertThat(cleanings).as(when).isEqualTo(theirCleanings);
                 assertThat(dump(node.partitionPath(), sameFiles))

@@ -26,6 +26,9 @@ class MalformedMessageTest {
 
     private static final long BYTES_FLOOR = 2L * MessageReader.BUDGET_FLOOR_BYTES;
 
+    /// Mutations of each kind, for each version of a message.
+    private static final int MUTATIONS = Boolean.getBoolean("thorough") ? 60 : 10;
+
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     static List<MessagePair> messages() {
@@ -51,7 +54,7 @@ class MalformedMessageTest {
         }
         long cost = THREADS.getCurrentThreadAllocatedBytes() - before;
         assertThat(cost)
-                .as("%s v%s %s", pair, version, Arrays.toString(Arrays.copyOf(bytes, 100)))
+                .as(() -> pair + " v" + version + " " + Arrays.toString(Arrays.copyOf(bytes, 100)))
                 .isLessThan(BYTES_FLOOR + BYTES_PER_BYTE_MAX * bytes.length);
         return message;
     }
@@ -78,7 +81,7 @@ class MalformedMessageTest {
             if (whole.length == 0) {
                 continue;
             }
-            for (int round = 0; round < 60; round++) {
+            for (int round = 0; round < MUTATIONS; round++) {
                 byte[] changed = whole.clone();
                 for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
                     changed[random.nextInt(changed.length)] ^= (byte) (1 << random.nextInt(8));
@@ -103,7 +106,7 @@ class MalformedMessageTest {
         };
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
             byte[] whole = sample(pair, version, 200 + version);
-            int step = 1 + whole.length / 60;
+            int step = 1 + whole.length / MUTATIONS;
             for (int at = 0; at < whole.length; at += step) {
                 for (byte[] lie : lies) {
                     byte[] changed = whole.clone();

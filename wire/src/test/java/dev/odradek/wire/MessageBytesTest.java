@@ -18,9 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// For every message and every version, bytes are those of Kafka's own classes.
 class MessageBytesTest {
 
-    private static final int ROUNDS = Integer.getInteger("rounds", 24);
+    private static final int ROUNDS = Boolean.getBoolean("thorough") ? 24 : 6;
 
-    /// A failure names its seed; `-Dseed=` replays it alone.
+    /// The seed of the first round, if given. A failure names its seed.
     private static final @Nullable Long SEED = Long.getLong("seed");
 
     static List<MessagePair> messages() {
@@ -44,12 +44,12 @@ class MessageBytesTest {
     @ParameterizedTest
     @MethodSource("messages")
     void bytesAreThoseOfKafkaAndReadBackEqual(MessagePair pair) {
-        for (int round = 0; round < (SEED == null ? ROUNDS : 1); round++) {
-            long seed = SEED == null ? pair.toString().hashCode() * 1000L + round : SEED;
+        for (int round = 0; round < ROUNDS; round++) {
+            long seed = (SEED == null ? pair.toString().hashCode() * 1000L : SEED) + round;
             for (short version = pair.lowest(); version <= pair.highest(); version++) {
                 Message ours = pair.newOurs();
                 var theirs = pair.newTheirs();
-                new TwinFiller(new Random(seed), round % 2 == 1)
+                new TwinFiller(new Random(seed), seed % 2 != 0)
                         .fill(ours, theirs, pair.schema(version));
 
                 byte[] expected = MessagePair.write(theirs, version);

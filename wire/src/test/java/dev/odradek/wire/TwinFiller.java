@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -31,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class TwinFiller {
 
     private static final int UNKNOWN_TAG_FIRST = 50;
+
+    // Searching a class by name costs much more than filling a field.
+    private static final Map<Member, Field> FIELDS = new ConcurrentHashMap<>();
+    private static final Map<Member, Method> SETTERS = new ConcurrentHashMap<>();
+
+    private record Member(Class<?> type, String schemaName) {}
 
     private final RandomGenerator random;
     private final boolean unknownTags;
@@ -89,8 +96,14 @@ final class TwinFiller {
     }
 
     private void set(Object ours, Object theirs, String schemaName, Type type) {
-        Field field = field(ours.getClass(), schemaName);
-        Method setter = setter(theirs.getClass(), schemaName);
+        Field field =
+                FIELDS.computeIfAbsent(
+                        new Member(ours.getClass(), schemaName),
+                        _ -> field(ours.getClass(), schemaName));
+        Method setter =
+                SETTERS.computeIfAbsent(
+                        new Member(theirs.getClass(), schemaName),
+                        _ -> setter(theirs.getClass(), schemaName));
         try {
             Method ourSetter = ours.getClass().getMethod(field.getName(), field.getType());
             boolean nullable = isNullable(field) && type.isNullable();

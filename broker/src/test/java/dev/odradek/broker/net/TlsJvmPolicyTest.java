@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // each test starts the servers
 class TlsJvmPolicyTest {
     private static final String DISABLED = "jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, ";
+    private static final boolean THOROUGH = Boolean.getBoolean("thorough");
 
     @TempDir private Path directory;
     private TestAuthority authority = new TestAuthority("CN=Authority");
@@ -92,15 +93,21 @@ class TlsJvmPolicyTest {
         return TlsParity.compare(listenerPort, referencePort, name, own, offer);
     }
 
-    /// @return the names of the offers that are served
-    private List<String> compareNarrowOffers() throws Exception {
-        List<String> served = new ArrayList<>();
-        for (var offer : TlsParity.narrowOffers().entrySet()) {
-            if (compare(offer.getKey(), null, offer.getValue())) {
-                served.add(offer.getKey());
+    /// Asserts that both servers serve and reject the named [TlsParity#narrowOffers]. With
+    /// `-Dthorough=true` they must also agree on all other offers.
+    private void assertOffers(List<String> served, List<String> rejected) throws Exception {
+        Map<String, Consumer<SSLParameters>> offers = TlsParity.narrowOffers();
+        assertThat(offers.keySet()).containsAll(served).containsAll(rejected);
+        for (var offer : offers.entrySet()) {
+            String name = offer.getKey();
+            if (served.contains(name) || rejected.contains(name)) {
+                assertThat(compare(name, null, offer.getValue()))
+                        .as(name)
+                        .isEqualTo(served.contains(name));
+            } else if (THOROUGH) {
+                compare(name, null, offer.getValue());
             }
         }
-        return served;
     }
 
     private void assertServesWithBoringSsl(TestAuthority.@Nullable Issued own) throws Exception {
@@ -119,22 +126,20 @@ class TlsJvmPolicyTest {
                 DISABLED + "AES_128_CBC, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, secp384r1",
                 "-Djdk.tls.namedGroups=secp256r1,secp384r1,secp521r1");
 
-        assertThat(compareNarrowOffers())
-                .contains("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "TLSv1.3 secp256r1")
-                .doesNotContain(
+        assertOffers(
+                List.of("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", "TLSv1.3 secp256r1"),
+                List.of(
                         "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
                         "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA",
                         "TLSv1.3 x25519",
-                        "TLSv1.3 secp384r1");
+                        "TLSv1.3 secp384r1"));
     }
 
     @Test
     void obeysADisabledVersionAndStaysOnBoringSsl() throws Exception {
         start(TestKey.P_256, "none", DISABLED + "TLSv1.2, x25519");
 
-        assertThat(compareNarrowOffers())
-                .contains("TLSv1.3")
-                .doesNotContain("TLSv1.2", "TLSv1.3 x25519");
+        assertOffers(List.of("TLSv1.3"), List.of("TLSv1.2", "TLSv1.3 x25519"));
         assertServesWithBoringSsl(null);
     }
 
@@ -142,9 +147,7 @@ class TlsJvmPolicyTest {
     void obeysADisabledSuiteOfTls13() throws Exception {
         start(TestKey.P_256, "none", DISABLED + "TLS_AES_128_GCM_SHA256");
 
-        assertThat(compareNarrowOffers())
-                .contains("TLS_AES_256_GCM_SHA384")
-                .doesNotContain("TLS_AES_128_GCM_SHA256");
+        assertOffers(List.of("TLS_AES_256_GCM_SHA384"), List.of("TLS_AES_128_GCM_SHA256"));
     }
 
     @Test
@@ -152,9 +155,9 @@ class TlsJvmPolicyTest {
         authority = new TestAuthority("CN=Authority", TestKey.RSA);
         start(TestKey.RSA, "none", DISABLED + "rsa_pss_rsae_sha256");
 
-        assertThat(compareNarrowOffers())
-                .contains("TLSv1.3")
-                .doesNotContain("TLSv1.2 rsa_pss_rsae_sha256", "TLSv1.3 rsa_pss_rsae_sha256");
+        assertOffers(
+                List.of("TLSv1.3"),
+                List.of("TLSv1.2 rsa_pss_rsae_sha256", "TLSv1.3 rsa_pss_rsae_sha256"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.odradek.broker.share.InFlightRecords.Accepted;
 import dev.odradek.broker.share.InFlightRecords.Refused;
 import dev.odradek.broker.share.InFlightRecords.Wanted;
 import dev.odradek.broker.share.ScriptedLog.Batch;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import java.util.ArrayList;
@@ -24,26 +25,25 @@ import org.junit.jupiter.api.Test;
 
 /// Members of a share group fetch, acknowledge, fail and come back at random, here and at Kafka's
 /// own share-partition: both hand out the same records, refuse the same acknowledgements and write
-/// the same state. `-Dseed=<n>` repeats the runs from one on, `-Druns=<n>` makes more.
+/// the same state. [Seeds] describes the options.
 class InFlightRecordsAgreeWithKafkaTest {
     private static final int STEPS = 300;
     private static final int LOCK_MS = 1_000;
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 300);
-
     @Test
     void anyOrderOfEvents() {
-        for (long each = seed; each < seed + runs; each++) {
-            var run = new Run(new Random(each));
-            try {
-                for (int step = 0; step < STEPS && !run.isOver; step++) {
-                    run.step();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each + run.trace(), e);
-            }
-        }
+        Seeds.forEach(
+                100,
+                seed -> {
+                    var run = new Run(new Random(seed));
+                    try {
+                        for (int step = 0; step < STEPS && !run.isOver; step++) {
+                            run.step();
+                        }
+                    } catch (AssertionError | RuntimeException e) {
+                        throw new AssertionError(run.trace(), e);
+                    }
+                });
     }
 
     /// Records as both sides tell of them.

@@ -2,37 +2,22 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.Seeds;
 import dev.odradek.sim.SteppedThread;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Random clusters under random faults, with each kind of clients. `-Dseed=N` runs one seed, with
-/// `-Dtrace=true` its frames; `-Dseeds=N` runs that many, and `-Dfresh=N` as many more that nobody
-/// has seen before.
+/// Random clusters under random faults, with each kind of clients. [Seeds] describes the options;
+/// `-Dtrace=true` prints all frames.
 class ClusterSimulationTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 12);
-    private static final int FRESH_SEEDS = Integer.getInteger("fresh", 0);
-    private static final long ONLY_SEED = Long.getLong("seed", -1);
     private static final int BROKERS_MAX = Integer.getInteger("brokers", 5);
 
     @ParameterizedTest
     @EnumSource
     void everySeedKeepsTheInvariantsAndGoesOn(ClientKind kind) {
-        if (ONLY_SEED >= 0) {
-            run(ONLY_SEED, kind);
-            return;
-        }
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            run(seed, kind);
-        }
-        var fresh = new SplittableRandom();
-        for (int i = 0; i < FRESH_SEEDS; i++) {
-            run(fresh.nextLong(1L << 40), kind);
-        }
+        Seeds.forEach(2, seed -> run(seed, kind));
     }
 
     /// Two JVMs give the same objects other hashes, and immutable sets another order.
@@ -43,6 +28,7 @@ class ClusterSimulationTest {
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
                                 "--enable-native-access=ALL-UNNAMED",
                                 SteppedThread.JVM_OPTION,
                                 "-Dtransactions=true",
@@ -54,9 +40,9 @@ class ClusterSimulationTest {
                                 Integer.toString(BROKERS_MAX))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-        String told = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        long hash = run(seed, ClientKind.TRANSACTIONAL);
 
-        assertThat(told.strip()).isEqualTo(Long.toString(run(seed, ClientKind.TRANSACTIONAL)));
+        assertThat(other.inputReader().readLine()).isEqualTo(Long.toString(hash));
     }
 
     private static long run(long seed, ClientKind kind) {

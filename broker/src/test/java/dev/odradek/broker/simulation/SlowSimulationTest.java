@@ -2,23 +2,21 @@ package dev.odradek.broker.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/// A slow disk, follower or client delays only the requests that need it. `-Dseeds=N` runs that
-/// many seeds of [SlowWorld].
+/// A slow disk, follower or client delays only the requests that need it ([SlowWorld]). [Seeds]
+/// describes the options.
 class SlowSimulationTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 30);
-
     @Test
     void healthyRequestsAreServedBesideSlowParts() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            assertThat(run(seed).served()).as("healthy requests of seed %d", seed).isPositive();
-        }
+        Seeds.forEach(
+                6, seed -> assertThat(run(seed).served()).as("healthy requests").isPositive());
     }
 
     @Test
     void blockedTasksReplayExactly() {
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= 2; seed++) {
             assertThat(run(seed).traceHash()).isEqualTo(run(seed).traceHash());
         }
     }

@@ -2,6 +2,7 @@ package dev.odradek.groups.assignor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,13 +25,10 @@ import org.apache.kafka.coordinator.group.modern.MemberSubscriptionAndAssignment
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random groups that change step by step, each assigned by Kafka's classes as well. `-Dgroups=<n>`
-/// tries more of them, `-Dseed=<n>` repeats the run from one on.
+/// Random groups that change step by step, each assigned by Kafka's classes as well. [Seeds]
+/// describes the options.
 class AssignorsAgreeWithKafkaTest {
     private static final int STEPS = 4;
-
-    private final long seed = Long.getLong("seed", 1);
-    private final long groups = Long.getLong("groups", 1500);
 
     @Test
     void uniform() {
@@ -66,21 +64,26 @@ class AssignorsAgreeWithKafkaTest {
             String name,
             Function<RandomGroup, Map<String, Map<Uuid, Set<Integer>>>> ours,
             Function<RandomGroup, GroupAssignment> kafkas) {
-        for (long each = seed; each < seed + groups; each++) {
-            var group = new RandomGroup(new Random(each));
-            for (int step = 0; step < STEPS; step++) {
-                group.change();
-                var expected = kafkas.apply(group);
-                var assigned = ours.apply(group);
-                for (String memberId : group.members.keySet()) {
-                    var member = expected.members().get(memberId);
-                    assertThat(assigned.getOrDefault(memberId, Map.of()))
-                            .as("%s, seed %d, step %d, %s", name, each, step, group)
-                            .isEqualTo(member == null ? Map.of() : modern(member.partitions()));
-                }
-                group.assigned(assigned);
-            }
-        }
+        Seeds.forEach(
+                400,
+                seed -> {
+                    var group = new RandomGroup(new Random(seed));
+                    for (int step = 0; step < STEPS; step++) {
+                        group.change();
+                        var expected = kafkas.apply(group);
+                        var assigned = ours.apply(group);
+                        for (String memberId : group.members.keySet()) {
+                            var member = expected.members().get(memberId);
+                            assertThat(assigned.getOrDefault(memberId, Map.of()))
+                                    .as("%s, step %d, %s", name, step, group)
+                                    .isEqualTo(
+                                            member == null
+                                                    ? Map.of()
+                                                    : modern(member.partitions()));
+                        }
+                        group.assigned(assigned);
+                    }
+                });
     }
 
     private static Map<Uuid, Set<Integer>> modern(

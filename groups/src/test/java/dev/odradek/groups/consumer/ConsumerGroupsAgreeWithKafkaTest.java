@@ -3,6 +3,7 @@ package dev.odradek.groups.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
@@ -20,28 +21,25 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Members of the new protocol do what members do, and what they should not, to a coordinator here
-/// and to Kafka's own: both answer the same, and their logs say the same. `-Dseed=<n>` repeats the
-/// runs from one on, `-Druns=<n>` makes more.
+/// and to Kafka's own: both answer the same, and their logs say the same. [Seeds] describes the
+/// options.
 class ConsumerGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final int VERSION = 1;
     private static final String[] TOPICS = {"a", "b", "c", "d"};
     private static final String[] REGEXES = {"", "a|b", "[b-d]", "nothing", "("};
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 25);
-
     @Test
     void membersOfTheNewProtocol() {
-        for (long each = seed; each < seed + runs; each++) {
-            try (var run = new Run(new Random(each))) {
-                for (int step = 0; step < STEPS; step++) {
-                    run.step();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each, e);
-            }
-        }
+        Seeds.forEach(
+                6,
+                seed -> {
+                    try (var run = new Run(new Random(seed))) {
+                        for (int step = 0; step < STEPS; step++) {
+                            run.step();
+                        }
+                    }
+                });
     }
 
     /// What a client knows of itself.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -40,7 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /// A classic group becomes a consumer group while it has members, serves members of both protocols,
 /// and becomes a classic group again: here and at Kafka's own coordinator, with the same answers
-/// and the same records. `-Dseed=<n>` repeats the runs from one on, `-Druns=<n>` makes more.
+/// and the same records. [Seeds] describes the options.
 class MixedGroupsAgreeWithKafkaTest {
     private static final int STEPS = 200;
     private static final int JOIN_VERSION = 9;
@@ -50,23 +52,22 @@ class MixedGroupsAgreeWithKafkaTest {
     private static final int SESSION_MS = 10_000;
     private static final List<String> TOPICS = List.of("a", "b", "c");
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 60);
-
     @Test
     void membersOfBothProtocols() {
-        int downgrades = 0;
-        for (long each = seed; each < seed + runs; each++) {
-            try (var run = new Run(new Random(each))) {
-                for (int step = 0; step < STEPS && !run.isClassicAgain(); step++) {
-                    run.step();
-                }
-                downgrades += run.isClassicAgain() ? 1 : 0;
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each, e);
-            }
-        }
-        assertThat(downgrades).as("groups that became classic again").isPositive();
+        var downgrades = new AtomicInteger();
+        Seeds.forEach(
+                12,
+                seed -> {
+                    try (var run = new Run(new Random(seed))) {
+                        for (int step = 0; step < STEPS && !run.isClassicAgain(); step++) {
+                            run.step();
+                        }
+                        if (run.isClassicAgain()) {
+                            downgrades.incrementAndGet();
+                        }
+                    }
+                });
+        assertThat(downgrades.get()).as("groups that became classic again").isPositive();
     }
 
     /// What a client knows of itself.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.Reply;
 import dev.odradek.groups.ScenarioShareStates;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Members of a share group join, pause, die and leave in a random order, over a log that is slow,
 /// fails, and moves to another node, while topics grow and share coordinators refuse, are late or
-/// never answer. `-Dseed=<n>` repeats the runs from one on, `-Druns=<n>` makes more.
+/// never answer. [Seeds] describes the options.
 ///
 /// - Nobody is given a partition before a share coordinator keeps its state.
 /// - Each request is answered once.
@@ -34,15 +35,7 @@ class ShareGroupScheduleTest {
 
     @Test
     void membersReadWhateverHappens() {
-        long first = Long.getLong("seed", 1);
-        long runs = Long.getLong("runs", 300);
-        for (long seed = first; seed < first + runs; seed++) {
-            try {
-                new Schedule(new Random(seed)).run();
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + seed, e);
-            }
-        }
+        Seeds.forEach(50, seed -> new Schedule(new Random(seed)).run());
     }
 
     private static final class Member {

@@ -9,6 +9,7 @@ import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.consumer.MemberIds;
 import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.Uuid;
@@ -46,27 +47,23 @@ import org.junit.jupiter.api.Test;
 
 /// Members of a share group do what members do, and what they should not, to a coordinator here and
 /// to Kafka's own, and operators set its offsets: both answer the same, ask the same of the share
-/// coordinators, and their logs say the same. `-Dseed=<n>` repeats the runs from one on,
-/// `-Druns=<n>` makes more.
+/// coordinators, and their logs say the same. [Seeds] describes the options.
 class ShareGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final short VERSION = 1;
     private static final String[] TOPICS = {"a", "b", "c", "d"};
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 25);
-
     @Test
     void membersAndOperators() {
-        for (long each = seed; each < seed + runs; each++) {
-            try (var run = new Run(new Random(each))) {
-                for (int step = 0; step < STEPS; step++) {
-                    run.step();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each, e);
-            }
-        }
+        Seeds.forEach(
+                5,
+                seed -> {
+                    try (var run = new Run(new Random(seed))) {
+                        for (int step = 0; step < STEPS; step++) {
+                            run.step();
+                        }
+                    }
+                });
     }
 
     /// What a client knows of itself.

@@ -3,6 +3,7 @@ package dev.odradek.groups.sharestate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.shard.EncodedRecord;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.Uuid;
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Group coordinators and leaders ask a share coordinator here and Kafka's own the same things, and
-/// some that they should not: both answer the same, and write the same bytes. `-Dseed=<n>` repeats
-/// the runs from one on, `-Druns=<n>` makes more.
+/// some that they should not: both answer the same, and write the same bytes. [Seeds] describes the
+/// options.
 class ShareCoordinatorAgreesWithKafkaTest {
     private static final int STEPS = 400;
     private static final int COLD_MS = 10_000;
@@ -50,21 +51,20 @@ class ShareCoordinatorAgreesWithKafkaTest {
     private static final short VERSION = 0;
     private static final short NEWER_VERSION = 1;
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 60);
-
     @Test
     void answersAndRecords() {
-        for (long each = seed; each < seed + runs; each++) {
-            var run = new Run(new Random(each));
-            try {
-                for (int step = 0; step < STEPS; step++) {
-                    run.step();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each + "\n" + run.told(), e);
-            }
-        }
+        Seeds.forEach(
+                15,
+                seed -> {
+                    var run = new Run(new Random(seed));
+                    try {
+                        for (int step = 0; step < STEPS; step++) {
+                            run.step();
+                        }
+                    } catch (AssertionError | RuntimeException e) {
+                        throw new AssertionError(run.told(), e);
+                    }
+                });
     }
 
     private static final class Run {

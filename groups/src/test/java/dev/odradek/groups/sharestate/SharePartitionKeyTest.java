@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SharePartitionKeyTest {
+    private static final int KEYS = Boolean.getBoolean("thorough") ? 100_000 : 20_000;
+
     private static final String TOPIC_ID = "AAAAAAAAAAEAAAAAAAAAAg";
     private static final String[] PARTS = {
         "", "g", " ", ":", ":", TOPIC_ID, TOPIC_ID, "0", "7", "-1", "x", "99999999999"
@@ -26,7 +28,7 @@ class SharePartitionKeyTest {
     void keysAreReadAsByKafka() {
         var random = new Random(Long.getLong("seed", 1));
         int read = 0;
-        for (int run = 0; run < 100_000; run++) {
+        for (int run = 0; run < KEYS; run++) {
             var text = new StringBuilder();
             for (int i = 1 + random.nextInt(6); i > 0; i--) {
                 text.append(PARTS[random.nextInt(PARTS.length)]);

@@ -3,6 +3,7 @@ package dev.odradek.groups.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.streams.ConfiguredTopology.Work;
+import dev.odradek.sim.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +21,8 @@ import org.apache.kafka.coordinator.group.streams.assignor.MemberAssignment;
 import org.apache.kafka.coordinator.group.streams.assignor.TopologyDescriber;
 import org.junit.jupiter.api.Test;
 
-/// Random applications that change step by step, each assigned by Kafka's class as well.
-/// `-Dgroups=<n>` tries more of them, `-Dseed=<n>` repeats the run from one on.
+/// Random applications that change step by step, each assigned by Kafka's class as well. [Seeds]
+/// describes the options.
 class StickyTaskAssignorAgreesWithKafkaTest {
     private static final int STEPS = 4;
 
@@ -32,29 +33,29 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         LOG.setLevel(Level.SEVERE);
     }
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long groups = Long.getLong("groups", 2000);
-
     @Test
     void everyMemberHasTheSameTasks() {
-        for (long each = seed; each < seed + groups; each++) {
-            var group = new RandomGroup(new Random(each));
-            for (int step = 0; step < STEPS; step++) {
-                group.change();
-                var expected =
-                        new org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor()
-                                .assign(group.spec(), group);
-                Map<String, Tasks> assigned =
-                        StickyTaskAssignor.assign(
-                                group.ourMembers(), group.subtopologies, group.standbyReplicas);
-                var theirs = new HashMap<String, Tasks>();
-                expected.members().forEach((id, tasks) -> theirs.put(id, ours(tasks)));
-                assertThat(assigned)
-                        .as("seed %d, step %d, %s", each, step, group)
-                        .isEqualTo(theirs);
-                group.assigned = assigned;
-            }
-        }
+        Seeds.forEach(
+                400,
+                seed -> {
+                    var group = new RandomGroup(new Random(seed));
+                    for (int step = 0; step < STEPS; step++) {
+                        group.change();
+                        var expected =
+                                new org.apache.kafka.coordinator.group.streams.assignor
+                                                .StickyTaskAssignor()
+                                        .assign(group.spec(), group);
+                        Map<String, Tasks> assigned =
+                                StickyTaskAssignor.assign(
+                                        group.ourMembers(),
+                                        group.subtopologies,
+                                        group.standbyReplicas);
+                        var theirs = new HashMap<String, Tasks>();
+                        expected.members().forEach((id, tasks) -> theirs.put(id, ours(tasks)));
+                        assertThat(assigned).as("step %d, %s", step, group).isEqualTo(theirs);
+                        group.assigned = assigned;
+                    }
+                });
     }
 
     private static Tasks ours(MemberAssignment assignment) {

@@ -6,6 +6,7 @@ import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.consumer.MemberIds;
 import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.Apis;
@@ -34,26 +35,23 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
 /// Threads of Streams applications do what they do, and what they should not, to a coordinator here
-/// and to Kafka's own: both answer the same, and write the same records. `-Dseed=<n>` repeats the
-/// runs from one on, `-Druns=<n>` makes more.
+/// and to Kafka's own: both answer the same, and write the same records. [Seeds] describes the
+/// options.
 class StreamsGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final String[] SOURCES = {"a", "b"};
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long runs = Long.getLong("runs", 25);
-
     @Test
     void membersOfApplications() {
-        for (long each = seed; each < seed + runs; each++) {
-            try (var run = new Run(new Random(each))) {
-                for (int step = 0; step < STEPS; step++) {
-                    run.step();
-                }
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("-Dseed=" + each, e);
-            }
-        }
+        Seeds.forEach(
+                5,
+                seed -> {
+                    try (var run = new Run(new Random(seed))) {
+                        for (int step = 0; step < STEPS; step++) {
+                            run.step();
+                        }
+                    }
+                });
     }
 
     /// What a client knows of itself.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.groups.consumer.KafkaShard;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.CopartitionGroup;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
@@ -24,8 +25,7 @@ import org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager;
 import org.junit.jupiter.api.Test;
 
 /// Random topologies over random topics: Kafka's class finds the same faults, the same missing
-/// topics with as many partitions, and as many tasks. `-Dtopologies=<n>` tries more, `-Dseed=<n>`
-/// repeats the run from one on.
+/// topics with as many partitions, and as many tasks. [Seeds] describes the options.
 class TopologySetupAgreesWithKafkaTest {
     /// Held, since the settings of loggers nobody holds are lost. It tells of each fault.
     private static final Logger LOG = Logger.getLogger("org.apache.kafka");
@@ -34,20 +34,19 @@ class TopologySetupAgreesWithKafkaTest {
         LOG.setLevel(Level.SEVERE);
     }
 
-    private final long seed = Long.getLong("seed", 1);
-    private final long topologies = Long.getLong("topologies", 20_000);
-
     @Test
     void bothComeToTheSame() {
-        for (long each = seed; each < seed + topologies; each++) {
-            var random = new Random(each);
-            StreamsGroupHeartbeatRequest request = request(random);
-            ScenarioTopics topics = topics(random);
+        Seeds.forEach(
+                3_000,
+                seed -> {
+                    var random = new Random(seed);
+                    StreamsGroupHeartbeatRequest request = request(random);
+                    ScenarioTopics topics = topics(random);
 
-            String ours = ours(request, topics);
+                    String ours = ours(request, topics);
 
-            assertThat(ours).as("seed %d: %s", each, request).isEqualTo(kafkas(request, topics));
-        }
+                    assertThat(ours).as("%s", request).isEqualTo(kafkas(request, topics));
+                });
     }
 
     private static String ours(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {

@@ -2,26 +2,16 @@ package dev.odradek.log.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
+import dev.odradek.sim.Seeds;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Write-backs that fail, in random schedules. `-Dseed=` replays one.
+/// Write-backs that fail, in random schedules. [Seeds] describes the options.
 final class FailedWriteBackTest {
-    private static final int SCHEDULES = Integer.getInteger("schedules", 1_000);
-
     @Test
-    void whatCountsAsFlushedIsThereAfterAPowerCut() throws IOException {
-        Long given = Long.getLong("seed");
-        long first = given == null ? 1 : given;
-        long last = given == null ? SCHEDULES : given;
-        int failures = 0;
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                failures += new WriteBackSchedule(seed).run();
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("replay with -Dseed=" + seed, e);
-            }
-        }
-        assertThat(failures).as("directories that failed").isPositive();
+    void whatCountsAsFlushedIsThereAfterAPowerCut() {
+        var failures = new AtomicInteger();
+        Seeds.forEach(100, seed -> failures.addAndGet(new WriteBackSchedule(seed).run()));
+        assertThat(failures.get()).as("directories that failed").isPositive();
     }
 }

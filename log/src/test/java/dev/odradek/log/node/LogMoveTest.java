@@ -24,6 +24,7 @@ import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.NodeCrashed;
+import dev.odradek.sim.Seeds;
 import dev.odradek.sim.SimClock;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -596,28 +598,37 @@ final class LogMoveTest {
                         DiskCall.WRITE,
                         DiskCall.OPEN)) {
             for (DiskError error : List.of(DiskError.INPUT_OUTPUT, DiskError.NO_DESCRIPTORS)) {
-                for (int nth = 1; nth <= 40; nth++) {
-                    strike(Path.of(directory), call, error, nth, 1);
+                for (int nth = 1;
+                        nth <= 40 && strike(Path.of(directory), call, error, nth, 1);
+                        nth++) {
                     strike(Path.of(directory), call, error, nth, 3);
                 }
             }
         }
     }
 
-    private static void strike(Path directory, DiskCall call, DiskError error, int nth, int times)
-            throws IOException {
+    /// @return whether the move made `nth` such calls, so that one of them failed
+    private static boolean strike(
+            Path directory, DiskCall call, DiskError error, int nth, int times) throws IOException {
         String how = times + " " + call + " " + error + " " + nth + " in " + directory;
         var each = new MovingNode(100 + nth);
         each.start();
         each.append(12);
         each.log().upkeep().flush();
         List<String> expected = TestNode.values(each.log());
+        var calls = new AtomicInteger();
+        each.disk.onCall((made, path) -> {
+            if (made == call && in(directory).test(path)) {
+                calls.incrementAndGet();
+            }
+        });
         for (int i = 0; i < times; i++) {
             each.disk.fail(call, in(directory), nth, error);
         }
         each.move(B);
         each.tasks.runUntil(() -> each.directories.moves().count() == 0, 5_000);
         each.disk.failNever();
+        boolean struck = calls.get() >= nth;
         PartitionLog now = each.directories.get(ORDERS);
         if (now != null && now.failure() == null) {
             assertThat(TestNode.values(now)).as(how).isEqualTo(expected);
@@ -630,51 +641,54 @@ final class LogMoveTest {
         each.move(B);
         each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000);
         assertThat(TestNode.values(each.log())).as(how).isEqualTo(expected);
+        return struck;
     }
 
     /// Appends, truncations, restarts and moves to and fro, in any order.
     @Test
-    void whateverHappensOnTheWayTheRecordsStayTheSame() throws IOException {
-        for (long seed = 1; seed <= 150; seed++) {
-            var random = new SplittableRandom(seed);
-            var each = new MovingNode(seed);
-            each.start();
-            List<String> model = new ArrayList<>();
-            int epoch = 0;
-            for (int step = 0; step < 40; step++) {
-                switch (random.nextInt(8)) {
-                    case 0, 1, 2 -> {
-                        int count = 1 + random.nextInt(6);
-                        for (int i = 0; i < count; i++) {
-                            model.add("value " + model.size() + " of epoch " + epoch);
+    void whateverHappensOnTheWayTheRecordsStayTheSame() {
+        Seeds.forEach(
+                30,
+                seed -> {
+                    var random = new SplittableRandom(seed);
+                    var each = new MovingNode(seed);
+                    each.start();
+                    List<String> model = new ArrayList<>();
+                    int epoch = 0;
+                    for (int step = 0; step < 40; step++) {
+                        switch (random.nextInt(8)) {
+                            case 0, 1, 2 -> {
+                                int count = 1 + random.nextInt(6);
+                                for (int i = 0; i < count; i++) {
+                                    model.add("value " + model.size() + " of epoch " + epoch);
+                                }
+                                append(each.log(), count, epoch);
+                            }
+                            case 3 -> {
+                                int kept = random.nextInt(model.size() + 1);
+                                each.log().truncateTo(kept);
+                                model = new ArrayList<>(model.subList(0, kept));
+                                epoch++;
+                            }
+                            case 4 -> each.move(List.of(A, B, C).get(random.nextInt(3)));
+                            case 5, 6 -> each.tasks.runForMs(random.nextInt(200));
+                            default -> {
+                                if (random.nextBoolean()) {
+                                    each.directories.close(1);
+                                } else {
+                                    each.disk.kill();
+                                }
+                                each.start();
+                                epoch++;
+                            }
                         }
-                        append(each.log(), count, epoch);
+                        assertThat(TestNode.values(each.log()))
+                                .as("step %d", step)
+                                .isEqualTo(model);
                     }
-                    case 3 -> {
-                        int kept = random.nextInt(model.size() + 1);
-                        each.log().truncateTo(kept);
-                        model = new ArrayList<>(model.subList(0, kept));
-                        epoch++;
-                    }
-                    case 4 -> each.move(List.of(A, B, C).get(random.nextInt(3)));
-                    case 5, 6 -> each.tasks.runForMs(random.nextInt(200));
-                    default -> {
-                        if (random.nextBoolean()) {
-                            each.directories.close(1);
-                        } else {
-                            each.disk.kill();
-                        }
-                        each.start();
-                        epoch++;
-                    }
-                }
-                assertThat(TestNode.values(each.log()))
-                        .as("seed %d, step %d", seed, step)
-                        .isEqualTo(model);
-            }
-            each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000);
-            assertThat(TestNode.values(each.log())).as("seed %d", seed).isEqualTo(model);
-        }
+                    each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000);
+                    assertThat(TestNode.values(each.log())).isEqualTo(model);
+                });
     }
 
     private static void append(PartitionLog log, int count, int epoch) {

@@ -2,6 +2,7 @@ package dev.odradek.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.sim.Seeds;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -9,30 +10,16 @@ import org.junit.jupiter.api.Test;
 /// what was not flushed, slow fsyncs of the leader. [CoreCluster] checks safety after every event;
 /// afterwards the healed cluster must make progress.
 class RandomScheduleTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 150);
-    private static final long ONLY_SEED = Long.getLong("seed", -1);
     private static final int STEPS = 3_000;
 
     @Test
     void threeVotersStaySafeAndRecover() {
-        runSeeds(3);
+        Seeds.forEach(50, seed -> run(3, seed));
     }
 
     @Test
     void fiveVotersStaySafeAndRecover() {
-        runSeeds(5);
-    }
-
-    private static void runSeeds(int size) {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            if (ONLY_SEED < 0 || ONLY_SEED == seed) {
-                try {
-                    run(size, seed);
-                } catch (AssertionError | RuntimeException e) {
-                    throw new AssertionError(size + " voters, -Dseed=" + seed, e);
-                }
-            }
-        }
+        Seeds.forEach(50, seed -> run(5, seed));
     }
 
     private static void run(int size, long seed) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AddRaftVoterRequest;
 import dev.odradek.wire.message.RemoveRaftVoterRequest;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.Test;
 /// After every step: what was committed once is committed everywhere and for ever (Raft §5.4,
 /// "Leader Completeness" and "State Machine Safety"), and each epoch has one leader (§5.2).
 class RandomFaultsTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 25);
-    private static final long ONLY_SEED = Long.getLong("seed", -1);
     private static final int STEPS = 150;
     private static final int NODES = 5;
     private static final RequestOrigin ORIGIN = new RequestOrigin((short) 0, "CONTROLLER");
@@ -30,17 +29,13 @@ class RandomFaultsTest {
 
     @Test
     void whatWasCommittedStaysAndTheHealedQuorumGoesOn() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            if (ONLY_SEED < 0 || ONLY_SEED == seed) {
-                committed.clear();
-                leaderOfEpoch.clear();
-                try {
+        Seeds.forEach(
+                6,
+                seed -> {
+                    committed.clear();
+                    leaderOfEpoch.clear();
                     run(seed);
-                } catch (AssertionError | RuntimeException e) {
-                    throw new AssertionError("-Dseed=" + seed, e);
-                }
-            }
-        }
+                });
     }
 
     private void run(long seed) {

@@ -41,6 +41,9 @@ import org.xerial.snappy.SnappyError;
 class CodecTest {
     private static final long LIMIT = 64 << 20;
 
+    /// Each stream at level 22 initializes hundreds of megabytes.
+    private static final int ZSTD_LEVEL_MAX = Boolean.getBoolean("thorough") ? 22 : 9;
+
     private final long seed = Long.getLong("seed", 1);
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
@@ -54,7 +57,7 @@ class CodecTest {
         for (int level = 1; level <= 17; level += 4) {
             codecs.add(new Codec(Compression.LZ4, level));
         }
-        for (int level : new int[] {-100, 1, 3, 22}) {
+        for (int level : new int[] {-100, 1, 3, ZSTD_LEVEL_MAX}) {
             codecs.add(new Codec(Compression.ZSTD, level));
         }
         return codecs;
@@ -80,15 +83,24 @@ class CodecTest {
     @MethodSource("codecs")
     void weReadWhatKafkaCompresses(Codec codec) throws IOException {
         for (byte[] data : samples()) {
-            ByteBufferOutputStream sink = new ByteBufferOutputStream(1024);
-            try (OutputStream stream = kafka(codec).wrapForOutput(sink, (byte) 2)) {
-                stream.write(data);
-            }
-            ByteBuf compressed = Unpooled.wrappedBuffer(sink.buffer().flip());
-            assertThat(decompress(codec.compression(), compressed))
-                    .as("-Dseed=" + seed)
-                    .isEqualTo(data);
+            assertReadsFromKafka(codec, data);
         }
+    }
+
+    @Test
+    void readsTheLargestZstdWindowThatKafkaWrites() throws IOException {
+        assertReadsFromKafka(new Codec(Compression.ZSTD, 22), text(1000));
+    }
+
+    private void assertReadsFromKafka(Codec codec, byte[] data) throws IOException {
+        ByteBufferOutputStream sink = new ByteBufferOutputStream(1024);
+        try (OutputStream stream = kafka(codec).wrapForOutput(sink, (byte) 2)) {
+            stream.write(data);
+        }
+        ByteBuf compressed = Unpooled.wrappedBuffer(sink.buffer().flip());
+        assertThat(decompress(codec.compression(), compressed))
+                .as("-Dseed=" + seed)
+                .isEqualTo(data);
     }
 
     /// A field that Kafka's reader does not look at may hold anything: some writer will have put it

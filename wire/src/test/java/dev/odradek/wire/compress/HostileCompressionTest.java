@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HostileCompressionTest {
     private static final long LIMIT = 1 << 20;
     private static final long GIB = 1L << 30;
+    private static final int MUTATIONS = Boolean.getBoolean("thorough") ? 4000 : 400;
 
     private final long seed = Long.getLong("seed", 1);
     private final RandomGenerator random =
@@ -45,7 +46,7 @@ class HostileCompressionTest {
     void flippedBitsEndInADeclaredWay(Compression compression) {
         for (byte[] data : new byte[][] {text(200), text(40_000), new byte[100_000]}) {
             ByteBuf whole = compressed(compression, data);
-            for (int i = 0; i < 4000; i++) {
+            for (int i = 0; i < MUTATIONS; i++) {
                 boolean direct = i % 2 == 0;
                 ByteBuf broken =
                         direct
@@ -69,7 +70,7 @@ class HostileCompressionTest {
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void garbageEndsInADeclaredWay(Compression compression) {
         ByteBuf head = compressed(compression, text(100));
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i < MUTATIONS; i++) {
             byte[] noise = new byte[random.nextInt(300)];
             random.nextBytes(noise);
             ByteBuf garbage = Unpooled.buffer();

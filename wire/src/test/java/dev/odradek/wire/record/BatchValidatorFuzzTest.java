@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 /// refused with that code; what is accepted can be read by Kafka, with offsets that count up by
 /// one; nothing is answered with -1.
 class BatchValidatorFuzzTest {
+    private static final int BATCHES = Boolean.getBoolean("thorough") ? 40_000 : 5_000;
+
     private final long seed = Long.getLong("seed", 1);
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
@@ -36,7 +38,7 @@ class BatchValidatorFuzzTest {
     void brokenBatchesGetKafkasAnswerOrABetterOne() {
         long nowMs = System.currentTimeMillis();
         int accepted = 0;
-        for (int i = 0; i < 40_000; i++) {
+        for (int i = 0; i < BATCHES; i++) {
             ByteBuf batch = brokenBatch();
             String context = "-Dseed=" + seed + " round " + i + ": " + ByteBufUtil.hexDump(batch);
             ByteBuf mine =
@@ -80,7 +82,7 @@ class BatchValidatorFuzzTest {
             }
             mine.release();
         }
-        assertThat(accepted).isGreaterThan(1000);
+        assertThat(accepted).isGreaterThan(BATCHES / 40);
     }
 
     private static void assertReadable(String context, ByteBuf batch) {

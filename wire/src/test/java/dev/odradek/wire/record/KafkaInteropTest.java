@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Batches cross between Kafka's classes and ours, both ways, in every codec.
 class KafkaInteropTest {
     private static final long LIMIT = 64 << 20;
+    private static final boolean THOROUGH = Boolean.getBoolean("thorough");
+    private static final int ROUNDS = THOROUGH ? 12 : 5;
 
     static List<Codec> codecs() {
         return KafkaBatches.codecs();
@@ -37,8 +39,8 @@ class KafkaInteropTest {
     void weReadEveryRecordThatKafkaWrote(Codec codec) {
         long seed = Long.getLong("seed", 1);
         RandomGenerator random = generator(seed);
-        for (int round = 0; round < 12; round++) {
-            List<Sample> samples = round(random, round);
+        for (int round = 0; round < ROUNDS; round++) {
+            List<Sample> samples = round(random, round, codec);
             ByteBuf written = kafkaWrites(codec, samples, random.nextBoolean());
             assertReadsBack("-Dseed=" + seed + " round " + round, written, samples);
             written.release();
@@ -50,9 +52,9 @@ class KafkaInteropTest {
     void kafkaReadsEveryRecordThatWeWrote(Codec codec) {
         long seed = Long.getLong("seed", 1);
         RandomGenerator random = generator(seed);
-        for (int round = 0; round < 12; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
             String context = "-Dseed=" + seed + " round " + round;
-            List<Sample> samples = round(random, round);
+            List<Sample> samples = round(random, round, codec);
             ByteBuf written =
                     random.nextBoolean()
                             ? Unpooled.buffer()
@@ -116,11 +118,13 @@ class KafkaInteropTest {
         return RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     }
 
-    private static List<Sample> round(RandomGenerator random, int round) {
+    private static List<Sample> round(RandomGenerator random, int round, Codec codec) {
+        // Either count spans several blocks. The larger one needs offset deltas of three bytes.
+        int many = THOROUGH || codec.equals(Codec.NONE) ? 20_000 : 3_000;
         return switch (round) {
             case 0 -> KafkaBatches.samples(random, 0, 1, 0);
             case 1 -> KafkaBatches.samples(random, 0, 3, 700_000);
-            case 2 -> KafkaBatches.samples(random, 12, 20_000, 12);
+            case 2 -> KafkaBatches.samples(random, 12, many, 12);
             default ->
                     KafkaBatches.samples(
                             random, random.nextInt(1 << 30), 1 + random.nextInt(200), 3000);
