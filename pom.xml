@@ -29,7 +29,6 @@
     <module>testing</module>
     <module>tools</module>
     <module>package</module>
-    <module>compat-tests/flink</module>
     <module>compat-tests/spring</module>
     <module>compat-tests</module>
     <module>benchmarks</module>
@@ -78,6 +77,8 @@
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
     <test.tags>!long</test.tags>
+    <!-- Unit tests are too short for the optimizing compiler to pay off. The same two profiles enable it. -->
+    <test.jit.level>1</test.jit.level>
   </properties>
 
   <dependencyManagement>
@@ -189,7 +190,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>${test.jvm.args} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>1C</forkCount>
@@ -313,7 +314,12 @@
     <!-- Runs only the tests tagged `long`, which the default build excludes. -->
     <profile>
       <id>long</id>
-      <properties><test.tags>long</test.tags></properties>
+      <!-- Only FlinkIT needs this module and its large dependencies. -->
+      <modules><module>compat-tests/flink</module></modules>
+      <properties>
+        <test.tags>long</test.tags>
+        <test.jit.level>4</test.jit.level>
+      </properties>
     </profile>
     <!-- `-Dtest=` names any test, even an *IT or one tagged `long`: surefire runs it, and nothing else runs. -->
     <profile>
@@ -322,6 +328,7 @@
       <properties>
         <skipITs>true</skipITs>
         <test.tags>any() | none()</test.tags>
+        <test.jit.level>4</test.jit.level>
       </properties>
     </profile>
     <!-- Formatting needs a JDK of at least 21 under Maven itself; `JAVA_HOME=<jdk 25> mvn spotless:apply` mends. -->

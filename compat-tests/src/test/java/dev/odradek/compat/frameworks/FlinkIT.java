@@ -44,7 +44,7 @@ class FlinkIT {
     private static Child start(Node node, String name, String naming, boolean endsBeforeCommit) {
         Path built = Home.checkout().resolve("compat-tests/flink/target");
         if (!Files.isDirectory(built.resolve("lib"))) {
-            Requirement.missing("Apache Flink", "mvn -pl compat-tests/flink package");
+            Requirement.missing("Apache Flink", "mvn -Plong -pl compat-tests/flink package");
         }
         return Child.start(
                 node.directory(),
