@@ -2,13 +2,11 @@ package dev.odradek.compat.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Chromium, in which a script looks at the console as somebody at a keyboard would.
 public final class Browser {
@@ -52,11 +50,6 @@ public final class Browser {
     }
 
     private static Optional<Path> binary() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .flatMap(folder ->
-                        Stream.of("chromium", "chromium-browser", "google-chrome")
-                                .map(name -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .findFirst();
+        return Requirement.findOnPath("chromium", "chromium-browser", "google-chrome");
     }
 }

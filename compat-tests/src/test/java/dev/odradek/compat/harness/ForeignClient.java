@@ -131,7 +131,7 @@ public enum ForeignClient {
     /// Every codec the client has, `none` among them.
     public abstract List<String> codecs();
 
-    /// Skips the test, or fails it, where the client is not installed.
+    /// Skips the test where the client is not installed.
     public abstract void require();
 
     /// Writes the lines of a folder that [NumberedLines] made, with acks=all, and ends when all are

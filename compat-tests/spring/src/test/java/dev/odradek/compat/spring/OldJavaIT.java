@@ -1,7 +1,7 @@
 package dev.odradek.compat.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.odradek.testing.TestCluster;
 import java.io.File;
@@ -35,10 +35,7 @@ class OldJavaIT {
 
     @Test
     void theMessageSaysWhichJavaIsNeeded() throws Exception {
-        Optional<Path> home = oldJava();
-        assumeTrue(
-                home.isPresent() || Boolean.getBoolean("odradek.compat.required"),
-                "no Java from 17 to 24: apt-get install default-jre-headless");
+        Path home = oldJava().orElseGet(OldJavaIT::skip);
         Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
         String classPath =
                 location(TestCluster.class) + File.pathSeparator + location(Logger.class);
@@ -60,7 +57,7 @@ class OldJavaIT {
 
         Process process =
                 new ProcessBuilder(
-                                home.orElseThrow().resolve("bin/java").toString(),
+                                home.resolve("bin/java").toString(),
                                 "-cp",
                                 directory + File.pathSeparator + classPath,
                                 "Program")
@@ -72,6 +69,15 @@ class OldJavaIT {
         assertThat(said)
                 .contains("IllegalStateException: Odradek needs Java 25 or later")
                 .contains("this test runs on Java ");
+    }
+
+    /// `.ci/run` fails when its log contains the prefix of this message.
+    private static Path skip() {
+        String message =
+                "Test skipped, requirement not met: a Java from 17 to 24 is missing;"
+                        + " install it with: apt-get install default-jre-headless";
+        System.out.println(message);
+        return abort(message);
     }
 
     private static Path location(Class<?> type) throws Exception {
