@@ -33,7 +33,7 @@ public record Transcript(
         String controllers,
         BinaryOperator<String> normalised,
         UnaryOperator<String> meant) {
-    private static final boolean REWRITE = Boolean.getBoolean("odradek.compat.rewrite");
+    static final boolean REWRITE = Boolean.getBoolean("odradek.compat.rewrite");
     private static final Duration SETTLED = Duration.ofSeconds(REWRITE ? 2 : 5);
     private static final String OF_CONTROLLERS = "--bootstrap-controller";
     private static final Set<String> AS_PROCESS =

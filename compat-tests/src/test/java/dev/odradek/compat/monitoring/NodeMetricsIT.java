@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Recording;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// After the same work a node has the MBeans that Apache Kafka has of requests, connections,
@@ -84,29 +86,39 @@ class NodeMetricsIT {
                             + "|DescribeCluster|FindCoordinator)",
                     "how often and with which version clients ask depends on the moment");
 
+    private static final Recording KAFKA = new Recording("node-mbeans");
+
     @Test
     void mbeansAreThoseOfKafka() throws Exception {
-        Map<String, Set<String>> expected = after(Node.Kind.KAFKA);
-        LEFT_OUT.forEach((beans, attributes) ->
-                expected.forEach((name, each) -> {
-                    if (Pattern.compile(beans).matcher(name).find()) {
+        KAFKA.assertMatchesOdradek(lines(after(Node.Kind.ODRADEK)));
+    }
+
+    @Tag("long")
+    @Test
+    void recordingMatchesKafka() throws Exception {
+        Map<String, Set<String>> beans = after(Node.Kind.KAFKA);
+        LEFT_OUT.forEach((names, attributes) ->
+                beans.forEach((name, each) -> {
+                    if (Pattern.compile(names).matcher(name).find()) {
                         each.removeIf(attribute -> attribute.matches(attributes));
                     }
                 }));
-        Map<String, Set<String>> found = after(Node.Kind.ODRADEK);
 
-        assertThat(found).containsAllEntriesOf(notAllowed(expected));
-        assertThat(expected).containsAllEntriesOf(notAllowed(found));
+        KAFKA.assertMatchesKafka(lines(beans));
     }
 
-    private static Map<String, Set<String>> notAllowed(Map<String, Set<String>> beans) {
-        var left = new TreeMap<>(beans);
-        left.keySet()
-                .removeIf(name ->
-                        ALLOWED.keySet().stream()
-                                .anyMatch(
-                                        allowed -> Pattern.compile(allowed).matcher(name).find()));
-        return left;
+    /// Each MBean with its attributes, except those that may differ.
+    private static List<String> lines(Map<String, Set<String>> beans) {
+        return MetricLines.mergeApis(
+                beans.entrySet().stream()
+                        .filter(bean -> !mayDiffer(bean.getKey()))
+                        .map(bean -> bean.getKey() + " " + bean.getValue())
+                        .toList());
+    }
+
+    private static boolean mayDiffer(String name) {
+        return ALLOWED.keySet().stream()
+                .anyMatch(each -> Pattern.compile(each).matcher(name).find());
     }
 
     /// The attributes of each MBean.

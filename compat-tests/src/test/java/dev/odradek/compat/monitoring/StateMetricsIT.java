@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Recording;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import javax.management.Attribute;
 import javax.management.MBeanAttributeInfo;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Partitions, logs, topics and replication have the MBeans that Apache Kafka gives them, and after
@@ -92,6 +92,8 @@ class StateMetricsIT {
                     "delayedOperation=Fetch",
                     "Kafka's forgets who waited now and then");
 
+    private static final Recording KAFKA = new Recording("state-mbeans");
+
     /// What an MBean says.
     ///
     /// @param types of the values, by attribute
@@ -100,44 +102,40 @@ class StateMetricsIT {
 
     @Test
     void afterTheSameWorkTheMBeansAreThoseOfKafka() throws Exception {
-        try (Node ours = Node.create("metrics-odradek", Map.of());
-                Node kafka = Node.create("metrics-kafka", Map.of())) {
-            ours.format(Node.Kind.ODRADEK).launch(Node.Kind.ODRADEK);
-            kafka.format(Node.Kind.ODRADEK).launch(Node.Kind.KAFKA);
-            work(ours.awaitStarted());
-            work(kafka.awaitStarted());
-            Map<String, Bean> own = beans(ours, PATTERNS);
-            Map<String, Bean> expected = beans(kafka, PATTERNS);
-            own.putAll(beansOfShareGroup(ours));
-            expected.putAll(beansOfShareGroup(kafka));
+        KAFKA.assertMatchesOdradek(lines(beansAfterWork(Node.Kind.ODRADEK)));
+    }
 
-            expected.keySet().removeAll(LEFT_OUT.keySet());
-            assertThat(own.keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
-            SoftAssertions.assertSoftly(softly -> {
-                softly.assertThat(differences(own, expected, Bean::types)).isEmpty();
-                expected.keySet()
-                        .removeIf(name ->
-                                MAY_DIFFER.keySet().stream()
-                                        .anyMatch(each ->
-                                                Pattern.compile(each).matcher(name).find()));
-                softly.assertThat(differences(own, expected, Bean::value)).isEmpty();
-            });
-            ours.stop();
-            kafka.stop();
+    @Tag("long")
+    @Test
+    void recordingMatchesKafka() throws Exception {
+        Map<String, Bean> beans = beansAfterWork(Node.Kind.KAFKA);
+        beans.keySet().removeAll(LEFT_OUT.keySet());
+
+        KAFKA.assertMatchesKafka(lines(beans));
+    }
+
+    private static Map<String, Bean> beansAfterWork(Node.Kind kind) throws Exception {
+        try (Node node = Node.create("state-metrics-" + kind, Map.of())) {
+            work(node.format(Node.Kind.ODRADEK).start(kind));
+            Map<String, Bean> beans = beans(node, PATTERNS);
+            beans.putAll(beansOfShareGroup(node));
+            node.stop();
+            return beans;
         }
     }
 
-    /// What is not as expected, and what it is, by the MBean's name.
-    private static Map<String, Object> differences(
-            Map<String, Bean> own, Map<String, Bean> expected, Function<Bean, Object> part) {
-        var different = new TreeMap<String, Object>();
-        expected.forEach((name, bean) -> {
-            Object found = part.apply(Objects.requireNonNull(own.get(name)));
-            if (!found.equals(part.apply(bean))) {
-                different.put(name, found + ", not " + part.apply(bean));
-            }
-        });
-        return different;
+    /// Each MBean with the types of its attributes and, unless that may differ, its value.
+    private static List<String> lines(Map<String, Bean> beans) {
+        var lines = new ArrayList<String>();
+        beans.forEach((name, bean) ->
+                lines.add(
+                        name + (mayDiffer(name) ? "" : " = " + bean.value()) + " " + bean.types()));
+        return lines;
+    }
+
+    private static boolean mayDiffer(String name) {
+        return MAY_DIFFER.keySet().stream()
+                .anyMatch(each -> Pattern.compile(each).matcher(name).find());
     }
 
     private static void work(Node node) throws Exception {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Recording;
+import dev.odradek.compat.monitoring.MetricLines;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.example.HouseLedger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reporters of metrics that were written for Apache Kafka.
@@ -50,25 +53,33 @@ class ReportersIT {
                     "^odradek",
                     "a metric of ours");
 
+    private static final Recording KAFKA = new Recording("reported-metrics");
+
     @Test
     void reportersHearOfTheMetricsThatKafkaHas() throws Exception {
+        KAFKA.assertMatchesOdradek(reportedBy(Node.Kind.ODRADEK));
+    }
+
+    @Tag("long")
+    @Test
+    void recordingMatchesKafka() throws Exception {
+        KAFKA.assertMatchesKafka(reportedBy(Node.Kind.KAFKA));
+    }
+
+    private static List<String> reportedBy(Node.Kind kind) throws Exception {
         var settings =
                 Map.of(
                         "metric.reporters", HouseLedger.class.getName(),
                         "kafka.metrics.reporters", HouseLedger.class.getName());
-        try (Node ours = Node.create("reporters-odradek", settings);
-                Node kafka = Node.create("reporters-kafka", settings)) {
-            String jar = HouseJar.make(ours.directory().resolve("house.jar")).toString();
-            ours.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).launch(Node.Kind.ODRADEK);
-            kafka.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).launch(Node.Kind.KAFKA);
-            Set<String> found = heard(ours.awaitStarted());
-            Set<String> expected = heard(kafka.awaitStarted());
-
-            assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
+        try (Node node = Node.create("reporters-" + kind, settings)) {
+            String jar = HouseJar.make(node.directory().resolve("house.jar")).toString();
+            node.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).start(kind);
+            return MetricLines.mergeApis(heard(node));
         }
     }
 
     /// It looks for Kafka's classes in the class path, where users add them.
+    @Tag("long")
     @Test
     void anAgentFindsTheMetricsInTheClassPath() throws Exception {
         try (Node node = Node.create("reporters-agent", Map.of())) {

@@ -3,6 +3,7 @@ package dev.odradek.compat.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Node;
+import dev.odradek.compat.harness.Recording;
 import dev.odradek.compat.hostile.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +35,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every API with each permission taken away: the client gets the answer that Apache Kafka gives.
@@ -88,20 +89,17 @@ class AuthorizationIT {
                                     AclOperation.IDEMPOTENT_WRITE,
                                     AclOperation.ALL)));
 
+    private static final Recording KAFKA = new Recording("authorization");
+
     @Test
     void whoMayNotDoSomethingGetsTheAnswerOfKafka() throws Exception {
-        Map<String, String> kafkas = answers(Node.Kind.KAFKA);
-        Map<String, String> ours = answers(Node.Kind.ODRADEK);
-        List<String> differences = new ArrayList<>();
-        kafkas.forEach((question, answer) -> {
-            if (!answer.equals(ours.get(question))) {
-                differences.add(
-                        question + "\n  kafka " + answer + "\n  ours  " + ours.get(question));
-            }
-        });
+        KAFKA.assertMatchesOdradek(responses(Node.Kind.ODRADEK).lines());
+    }
 
-        assertThat(ours).hasSameSizeAs(kafkas);
-        assertThat(differences).isEmpty();
+    @Tag("long")
+    @Test
+    void recordingMatchesKafka() throws Exception {
+        KAFKA.assertMatchesKafka(responses(Node.Kind.KAFKA).lines());
     }
 
     @Test
@@ -118,6 +116,7 @@ class AuthorizationIT {
     }
 
     /// The broker creates the internal topics of a streams group, with the rights of its members.
+    @Tag("long")
     @Test
     void whoMayNotCreateTopicsHearsWhichOnesItsApplicationLacks() throws Exception {
         Node.Kind kind = Node.Kind.underTest();
@@ -175,7 +174,7 @@ class AuthorizationIT {
                                 .setSubtopologies(List.of(subtopology)));
     }
 
-    private static Map<String, String> answers(Node.Kind kind) throws Exception {
+    private static Responses responses(Node.Kind kind) throws Exception {
         String name = "authorization-" + kind.name().toLowerCase(Locale.ROOT);
         try (Node node = Node.create(name, SETTINGS)) {
             node.format(kind).start(kind);
@@ -186,18 +185,19 @@ class AuthorizationIT {
                                     Map.of("bootstrap.controllers", "127.0.0.1:" + controller))) {
                 prepare(node, ofBroker);
                 var lists = List.of(ofBroker, ofController);
-                Map<String, String> answers = new LinkedHashMap<>();
-                ask(node, controller, "everything is allowed", answers);
+                var responses =
+                        new Responses(node.port(), controller, InetAddress.getByName(CLIENT));
+                responses.collect(Responses.NOTHING_DENIED);
                 for (List<AclBinding> denied : denials()) {
                     ofBroker.createAcls(denied).all().get();
                     awaitThat(lists, denied, true);
-                    ask(node, controller, "without " + text(denied), answers);
+                    responses.collect(text(denied));
                     ofBroker.deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
                             .all()
                             .get();
                     awaitThat(lists, denied, false);
                 }
-                return answers;
+                return responses;
             }
         }
     }
@@ -289,15 +289,5 @@ class AuthorizationIT {
             throws ExecutionException, InterruptedException {
         Collection<AclBinding> known = node.describeAcls(AclBindingFilter.ANY).values().get();
         return areThere ? known.containsAll(entries) : entries.stream().noneMatch(known::contains);
-    }
-
-    private static void ask(
-            Node node, int controller, String circumstances, Map<String, String> answers)
-            throws IOException {
-        InetAddress client = InetAddress.getByName(CLIENT);
-        for (Question question : Question.all()) {
-            int port = question.isForController() ? controller : node.port();
-            answers.put(circumstances + ": " + question, question.answer(port, client));
-        }
     }
 }
