@@ -11,10 +11,11 @@ import dev.odradek.compat.harness.NumberedTopic;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The clients that are not Java, each with every codec it has: the workload of [JavaClientsIT].
@@ -36,36 +37,42 @@ class ForeignClientsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(ForeignClient.class)
-    void everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills(ForeignClient client) {
-        client.require();
-        String name = "foreign-" + client.name().toLowerCase(Locale.ROOT);
-        try (Node node = Node.create(name, Map.of("num.partitions", "4"))) {
-            node.format(KIND).start(KIND);
-            Map<String, NumberedLines> checks = new TreeMap<>();
+    @CsvSource({"KCAT, zstd", "CONFLUENT_PYTHON, lz4", "KAFKAJS, gzip", "PLATFORMATIC, snappy"})
+    void everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills(ForeignClient client, String codec) {
+        try (Node node = start("foreign", client)) {
+            client.produce(node, "codec-" + codec, codec, LINES, PARTITIONS);
+            var check = new NumberedLines(PARTITIONS);
 
-            for (String codec : client.codecs()) {
-                client.produce(node, "codec-" + codec, codec, LINES, PARTITIONS);
-                checks.put(codec, new NumberedLines(PARTITIONS));
-            }
-            checks.forEach((codec, check) -> consume(client, node, codec, check, RECORDS / 3));
+            consume(client, node, codec, check, RECORDS / 3);
             node.stop().start(KIND);
-            checks.forEach((codec, check) -> consume(client, node, codec, check, RECORDS / 3));
+            consume(client, node, codec, check, RECORDS / 3);
             node.kill().start(KIND);
-            checks.forEach(
-                    (codec, check) -> consume(client, node, codec, check, RECORDS - check.read()));
+            consume(client, node, codec, check, RECORDS - check.read());
 
-            checks.forEach((codec, check) -> assertThat(check.read()).as(codec).isEqualTo(RECORDS));
+            assertThat(check.read()).isEqualTo(RECORDS);
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void everyCodecIsReadOnceAndInOrderAfterAKill(ForeignClient client) {
+        try (Node node = start("foreign-codecs", client)) {
+            for (String codec : client.codecs()) {
+                client.produce(node, "codec-" + codec, codec, LINES, PARTITIONS);
+            }
+            node.kill().start(KIND);
+            for (String codec : client.codecs()) {
+                consume(client, node, codec, new NumberedLines(PARTITIONS), RECORDS);
+            }
+        }
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"CONFLUENT_PYTHON", "KAFKAJS"})
     void recordsAreCopiedInTransactionsAcrossKills(ForeignClient client) {
-        client.require();
-        String name = "foreign-copies-" + client.name().toLowerCase(Locale.ROOT);
-        try (Node node = Node.create(name, Map.of("num.partitions", "4"))) {
-            node.format(KIND).start(KIND);
+        try (Node node = start("foreign-copies", client)) {
             var original = new NumberedTopic(node.bootstrap(), "original", PARTITIONS, COPIED);
             original.write();
 
@@ -75,6 +82,13 @@ class ForeignClientsIT {
 
             original.copiedTo("copy").checkCommitted();
         }
+    }
+
+    /// Starts a node for the client, or skips the test if the client is not installed.
+    private static Node start(String test, ForeignClient client) {
+        client.require();
+        String name = test + "-" + client.name().toLowerCase(Locale.ROOT);
+        return Node.create(name, Map.of("num.partitions", "4")).format(KIND).start(KIND);
     }
 
     private static void consume(

@@ -1,6 +1,5 @@
 package dev.odradek.compat.clients;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.compat.harness.Child;
@@ -8,14 +7,14 @@ import dev.odradek.compat.harness.ClientRelease;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.NumberedTopic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Four releases of the Java client, each with every codec it has: records written with acks=all
 /// and read back by a group that goes on after a restart and after `kill -9`.
@@ -29,32 +28,54 @@ class JavaClientsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
-    @ParameterizedTest
-    @EnumSource(ClientRelease.class)
-    void everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills(ClientRelease release) {
-        try (Node node =
-                Node.create("java-clients-" + release.version(), Map.of("num.partitions", "4"))) {
+    /// The records that one release writes with one codec, and reads back.
+    private record Workload(ClientRelease release, String codec) {
+        String topic() {
+            return release.version() + "-" + codec;
+        }
+    }
+
+    /// Covers each release and each codec.
+    @Test
+    void everyRecordIsReadOnceAndInOrderAcrossRestartsAndKills() {
+        runAcrossRestarts(
+                "java-clients",
+                List.of(
+                        new Workload(ClientRelease.V2_1_1, "snappy"),
+                        new Workload(ClientRelease.V2_8_2, "lz4"),
+                        new Workload(ClientRelease.V3_9_2, "gzip"),
+                        new Workload(ClientRelease.CURRENT, "zstd"),
+                        new Workload(ClientRelease.CURRENT, "none")));
+    }
+
+    @Tag("long")
+    @Test
+    void everyReleaseWorksWithEveryCodec() {
+        var workloads = new ArrayList<Workload>();
+        for (ClientRelease release : ClientRelease.values()) {
+            CODECS.forEach(codec -> workloads.add(new Workload(release, codec)));
+        }
+        runAcrossRestarts("java-codecs", workloads);
+    }
+
+    private static void runAcrossRestarts(String name, List<Workload> workloads) {
+        try (Node node = Node.create(name, Map.of("num.partitions", "4"))) {
             node.format(KIND).start(KIND);
-            Map<String, Map<String, String>> next = new HashMap<>();
+            Map<Workload, Map<String, String>> next = new LinkedHashMap<>();
+            workloads.forEach(each -> produce(node, each));
 
-            CODECS.forEach(codec -> produce(release, node, codec));
-            CODECS.forEach(
-                    codec -> next.put(codec, consume(release, node, codec, Map.of(), RECORDS / 3)));
+            workloads.forEach(each -> next.put(each, consume(node, each, Map.of(), RECORDS / 3)));
             node.stop().start(KIND);
-            CODECS.forEach(codec ->
-                    next.compute(codec, (_, at) -> consume(release, node, codec, at, RECORDS / 3)));
+            next.replaceAll((each, at) -> consume(node, each, at, RECORDS / 3));
             node.kill().start(KIND);
-            CODECS.forEach(codec ->
-                    next.compute(
-                            codec,
-                            (_, at) -> consume(release, node, codec, at, RECORDS - read(at))));
+            next.replaceAll((each, at) -> consume(node, each, at, RECORDS - read(at)));
 
-            CODECS.forEach(codec ->
-                    assertThat(read(requireNonNull(next.get(codec)))).as(codec).isEqualTo(RECORDS));
+            next.forEach((each, at) -> assertThat(read(at)).as(each.topic()).isEqualTo(RECORDS));
         }
     }
 
     /// With both protocols of transactions: releases before 4.0 have the older one.
+    @Tag("long")
     @Test
     void recordsAreCopiedInTransactionsAcrossKills() {
         try (Node node = Node.create("java-copies", Map.of("num.partitions", "4"))) {
@@ -90,26 +111,26 @@ class JavaClientsIT {
         return task;
     }
 
-    private static void produce(ClientRelease release, Node node, String codec) {
+    private static void produce(Node node, Workload workload) {
         var task = new Properties();
         task.setProperty("bootstrap.servers", node.bootstrap());
-        task.setProperty("topic", "codec-" + codec);
+        task.setProperty("topic", workload.topic());
         task.setProperty("from", "0");
         task.setProperty("count", Long.toString(RECORDS));
         task.setProperty("partitions", Integer.toString(PARTITIONS));
         task.setProperty("acks", "all");
-        task.setProperty("compression.type", codec);
+        task.setProperty("compression.type", workload.codec());
         task.setProperty("linger.ms", "5");
-        assertThat(release.run("Produce", task))
+        assertThat(workload.release().run("Produce", task))
                 .containsEntry("acknowledged", Long.toString(RECORDS));
     }
 
     private static Map<String, String> consume(
-            ClientRelease release, Node node, String codec, Map<String, String> at, long count) {
+            Node node, Workload workload, Map<String, String> at, long count) {
         var task = new Properties();
         task.setProperty("bootstrap.servers", node.bootstrap());
-        task.setProperty("group.id", "group-" + codec);
-        task.setProperty("topic", "codec-" + codec);
+        task.setProperty("group.id", "group-" + workload.topic());
+        task.setProperty("topic", workload.topic());
         task.setProperty("count", Long.toString(count));
         task.setProperty("partitions", Integer.toString(PARTITIONS));
         task.setProperty("timeout.ms", Long.toString(PATIENCE.toMillis()));
@@ -119,7 +140,7 @@ class JavaClientsIT {
                 task.setProperty(name, value);
             }
         });
-        return release.run("Consume", task);
+        return workload.release().run("Consume", task);
     }
 
     /// Records read so far: what comes next in each partition says it.
