@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
@@ -20,6 +21,7 @@ import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 
 /// A node in a container, as Testcontainers starts one: on the host's network, with this checkout
 /// and its JDK mounted read-only.
+@Tag("long")
 class ContainerIT {
     private static final Duration START = Duration.ofSeconds(90);
     private static final int STOP_S = 60;

@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 
 /// What `mvn package` makes, in a container that has a JDK, a minimal Debian and nothing else: no
 /// Maven and no network.
+@Tag("long")
 class PackageIT {
     private static final String PACKAGES = "/packages";
 
