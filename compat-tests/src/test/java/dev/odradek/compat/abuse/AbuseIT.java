@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Clients that mean no good, all at once, hardly disturb a stock client, get no memory for what
 /// they announce, and do not fill the log.
 @Tag("alone")
+@Tag("long")
 class AbuseIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int MIB = 1 << 20;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /// Clients that never finish their handshake or login are sent away after a while, and those that
 /// speak something else at once. Who is in, and who comes in meanwhile, is served.
 @Tag("alone")
+@Tag("long")
 class HostileHandshakesIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final String ENCRYPTED = "ENCRYPTED";

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -46,13 +48,26 @@ class StockToolsIT {
     private static final long AN_HOUR_AGO_MS =
             System.currentTimeMillis() - Duration.ofHours(1).toMillis();
 
+    /// The transcripts that each build replays.
+    private static final Set<String> BASIC =
+            Set.of("broker-configs.txt", "cluster.txt", "configs.txt", "records.txt", "topics.txt");
+
     @TestFactory
-    Stream<DynamicTest> toolsPrintWhatTheyPrintAgainstKafka() throws IOException {
-        List<Path> files;
-        try (var listed = Files.list(Transcript.folder("transcripts"))) {
-            files = listed.sorted().toList();
+    Stream<DynamicTest> basicToolsPrintWhatTheyPrintAgainstKafka() {
+        return replayEach(BASIC.stream().map(Transcript.folder("transcripts")::resolve));
+    }
+
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> otherToolsPrintWhatTheyPrintAgainstKafka() throws IOException {
+        try (Stream<Path> files = Files.list(Transcript.folder("transcripts"))) {
+            return replayEach(files.filter(file -> !BASIC.contains(file.getFileName().toString())));
         }
-        return files.stream()
+    }
+
+    private static Stream<DynamicTest> replayEach(Stream<Path> files) {
+        List<Path> sorted = files.sorted().toList();
+        return sorted.stream()
                 .map(file ->
                         DynamicTest.dynamicTest(
                                 file.getFileName().toString(), () -> onNewNode(file)));
@@ -73,6 +88,7 @@ class StockToolsIT {
 
     /// One transaction has ended, one is open, and one was written without a coordinator, as Apache
     /// Kafka let old clients do by mistake.
+    @Tag("long")
     @Test
     void theToolForTransactionsFindsAndEndsThem()
             throws IOException, ExecutionException, InterruptedException {
@@ -109,6 +125,7 @@ class StockToolsIT {
     }
 
     /// Static members and ranges make the same assignment each time.
+    @Tag("long")
     @Test
     void theToolsForGroupsShowMembersOfTheNewProtocol() throws IOException {
         try (Node node = Node.create("stock-tools-groups", Map.of())) {
@@ -172,6 +189,7 @@ class StockToolsIT {
                 .collect(Collectors.toMap(p -> p, _ -> new OffsetAndMetadata(0)));
     }
 
+    @Tag("long")
     @Test
     void theToolForShareGroupsShowsAMemberAtWork()
             throws IOException, ExecutionException, InterruptedException {
@@ -206,6 +224,7 @@ class StockToolsIT {
     }
 
     /// One thread has all tasks of an application that counts words.
+    @Tag("long")
     @Test
     void theToolForStreamsGroupsShowsAnApplicationAndResetsIt()
             throws IOException, ExecutionException, InterruptedException {

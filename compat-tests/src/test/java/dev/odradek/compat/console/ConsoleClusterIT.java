@@ -31,9 +31,11 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Repartitioned;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console of three nodes in a browser. `console/cluster.mjs` says what is done there.
+@Tag("long")
 class ConsoleClusterIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int RECORDS = 20;

@@ -22,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console in a browser. `console/pages.mjs` says what each test does there.
@@ -38,6 +39,7 @@ class ConsoleIT {
     }
 
     /// With more wrong in the cluster than a few nodes could show.
+    @Tag("long")
     @Test
     void everyPageIsForEverybody() {
         try (ConsoleStub stub = ConsoleStub.start()) {
@@ -65,6 +67,7 @@ class ConsoleIT {
         }
     }
 
+    @Tag("long")
     @Test
     void visitorsDoWhatTheyMay() {
         var alice = new SaslLogin("PLAIN", "alice", "alice-secret");

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A worker of Connect with `exactly.once.source.support`, on which MirrorMaker's connector copies
 /// a topic in two tasks.
+@Tag("long")
 class ConnectIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A job of Apache Flink with an exactly-once sink. After its end it commits the transactions of
 /// its last checkpoint over connections that did not begin them, and aborts all later ones. To find
 /// those it either tries all names that it may have given, or asks the broker for its transactions.
+@Tag("long")
 class FlinkIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 

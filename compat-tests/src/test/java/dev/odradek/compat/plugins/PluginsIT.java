@@ -40,6 +40,7 @@ import org.example.HouseMetrics;
 import org.example.HouseRules;
 import org.example.HouseSecurity;
 import org.example.Knock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Classes that users wrote for Apache Kafka, in a jar that `CLASSPATH` names.
@@ -123,6 +124,7 @@ class PluginsIT {
     }
 
     /// A producer pushes what a subscription asks it for.
+    @Tag("long")
     @Test
     void metricsOfClientsReachClassesOfUsers() throws Exception {
         var kind = Node.Kind.underTest();

@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Delegation tokens: made and ended as with Apache Kafka, and good for a login at every node.
@@ -162,6 +163,7 @@ class DelegationTokensIT {
                 .replay(Transcript.folder("token-transcripts").resolve("tokens.txt"));
     }
 
+    @Tag("long")
     @Test
     void aDirectoryWithTokensChangesHands() throws Exception {
         try (Cluster cluster = cluster("token-directory", Shape.Role.COMBINED)) {

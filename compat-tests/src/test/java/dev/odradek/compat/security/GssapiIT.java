@@ -25,6 +25,7 @@ import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients and nodes log in with tickets of a real KDC.
@@ -162,6 +163,7 @@ class GssapiIT {
     }
 
     /// Brokers and voters of both kinds, whose tickets end while they work.
+    @Tag("long")
     @Test
     void nodesLogInAtEachOther() {
         String service = "node/" + Kdc.host();
@@ -200,6 +202,7 @@ class GssapiIT {
     }
 
     /// The nodes also authenticate to each other, with the library's client keytab.
+    @Tag("long")
     @Test
     void authenticatesWithTheNativeLibrary() throws Exception {
         String service = "native/" + Kdc.host();
@@ -244,6 +247,7 @@ class GssapiIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aNodeThatCannotLogInDoesNotStart() {
         Node refused = Node.create("gssapi-refused", Map.of()).format(KIND);

@@ -18,6 +18,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -111,6 +112,7 @@ class OAuthIT {
 
     /// With the same properties, one of ours and one of Apache Kafka sign their own assertions, and
     /// replicate from each other.
+    @Tag("long")
     @Test
     void nodesGetTokensForAssertions() {
         String prefix = "listener.name.brokers.oauthbearer.sasl.";

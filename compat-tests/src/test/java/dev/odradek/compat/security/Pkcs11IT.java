@@ -14,9 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node whose private key cannot leave a PKCS #11 token, here one of SoftHSM.
+@Tag("long")
 class Pkcs11IT {
     private static final Path LIBRARY = Path.of("/usr/lib/softhsm/libsofthsm2.so");
     private static final Path SOFTHSM = Path.of("/usr/bin/softhsm2-util");

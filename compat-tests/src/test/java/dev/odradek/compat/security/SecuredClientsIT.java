@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class SecuredClientsIT {
     }
 
     /// On a Java as old as they need. What the current release does is in [TlsIT] and [SaslIT].
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CURRENT")
     void javaClientsComeInOrHearWhyNot(ClientRelease release) throws IOException {
@@ -128,6 +130,7 @@ class SecuredClientsIT {
         check(logins(ForeignClient.KAFKAJS), "certificate unknown", "acknowledged");
     }
 
+    @Tag("long")
     @Test
     void platformaticComesInOrHearsWhyNot() throws IOException {
         check(logins(ForeignClient.PLATFORMATIC), "Connection closed", "acknowledged");

@@ -42,6 +42,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -50,7 +51,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TlsIT {
     private static final int RECORD_BYTES = 100_000;
-    private static final int RECORDS = 1_000;
+    // Ten full fetches. The test JVM has no AES intrinsics, so that each megabyte is expensive.
+    private static final int RECORDS = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Certificates certificates =
@@ -211,6 +213,7 @@ class TlsIT {
         }
     }
 
+    @Tag("long")
     @Test
     void nodesOfBothKindsReachEachOther() {
         Map<String, String> settings = secured("CONTROLLER:SSL,BROKERS:SSL,PLAINTEXT:PLAINTEXT");

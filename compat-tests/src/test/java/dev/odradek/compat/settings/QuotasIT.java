@@ -28,6 +28,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Quotas that `kafka-configs.sh` sets, and what stock clients notice of them.
@@ -140,6 +141,7 @@ class QuotasIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aConsumerIsHeldToItsRate() {
         limit("reader", "consumer_byte_rate=1000000");
@@ -176,6 +178,7 @@ class QuotasIT {
     }
 
     /// The quota gives two partitions at once; six more take six seconds.
+    @Tag("long")
     @Test
     void aNewClientIsToldThatItsMutationsAreTooMany() throws Exception {
         limit("new-admin", "controller_mutation_rate=1");
@@ -200,6 +203,7 @@ class QuotasIT {
         }
     }
 
+    @Tag("long")
     @Test
     void anOldClientWaitsInsteadOfBeingRefused() {
         limit("old-admin", "controller_mutation_rate=1");

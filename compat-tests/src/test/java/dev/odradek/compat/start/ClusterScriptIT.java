@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `odradek-cluster.sh`: three nodes for those who try things out.
@@ -55,6 +56,7 @@ class ClusterScriptIT {
 
     /// The folder has letters and a comma that its properties could not say. The nodes have a
     /// debugger and JMX each, and are found through a link.
+    @Tag("long")
     @Test
     void aFolderMayHaveAnyNameAndWhoeverWatchesANodeHasAPortOfItsOwn() throws IOException {
         Path room = Home.work().resolve("cluster room");

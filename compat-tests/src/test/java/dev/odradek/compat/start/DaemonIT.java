@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `kafka-server-start.sh -daemon` reports a start that fails, and keeps a running node's output.
@@ -53,6 +54,7 @@ class DaemonIT {
         assertThat(out).content().contains("num.partitions");
     }
 
+    @Tag("long")
     @Test
     void twoNodesThatShareLogDirKeepSeparateOutput() throws IOException {
         try (Node other = Node.create("daemon-other", Map.of())) {

@@ -28,6 +28,7 @@ import javax.management.remote.JMXServiceURL;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,7 @@ class EnvironmentIT {
         }
     }
 
+    @Tag("long")
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
     void whoeverAttachesLaterFindsTheMBeans() throws Exception {
@@ -96,6 +98,7 @@ class EnvironmentIT {
     }
 
     /// The agent of a monitoring system asks for the MBean server before the node's `main` runs.
+    @Tag("long")
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
     void anAgentOfTheCommandLineFindsTheMBeans() throws Exception {
@@ -136,6 +139,7 @@ class EnvironmentIT {
     }
 
     /// Also where the options that matter are in another variable than usual.
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"kafka-server-start.sh --version", "kafka-storage.sh random-uuid"})
     void whatOnlyPrintsSomethingLeavesARunningNodeItsPortsAndLogs(String command)

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ class JvmOptionsIT {
 
     @TempDir private Path directory = Path.of("");
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -51,6 +53,7 @@ class JvmOptionsIT {
                 .doesNotContain("-XX:+UseSerialGC");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(
             textBlock =
@@ -78,6 +81,7 @@ class JvmOptionsIT {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "-XX:ActiveProcessorCount=8,                  -XX:+UseG1GC,       -XX:MaxGCPauseMillis=10",
@@ -97,6 +101,7 @@ class JvmOptionsIT {
                 .contains("-XX:+UseSerialGC", "-XX:MaxHeapSize=" + (512 << 20));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "@, '\"-XX:+UseParallelGC\"'",

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A machine without a JDK 25, as it looks from a mount namespace whose JVM folder holds an older
@@ -89,6 +90,7 @@ class MissingJdkIT {
         assertThat(ended.out()).matches("[A-Za-z0-9_-]{22}\n");
     }
 
+    @Tag("long")
     @Test
     void mavenSaysItInOneLineToo() {
         Path older = olderJdk();

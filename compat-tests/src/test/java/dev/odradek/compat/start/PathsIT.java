@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +62,7 @@ class PathsIT {
     }
 
     /// A service goes on naming the folder of the broker that was there before.
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -137,6 +139,7 @@ class PathsIT {
         assertThat(ended.status()).isEqualTo(1);
     }
 
+    @Tag("long")
     @Test
     void fastStartsArePreparedBelowAFolderWithABlank() throws IOException {
         Path beside = Files.writeString(room.resolve("my"), "a letter");

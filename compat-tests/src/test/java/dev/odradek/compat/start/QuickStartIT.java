@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,6 +106,7 @@ class QuickStartIT {
 
     /// As the home of a package, whose owner is root, or as `data/` where root has tried things out
     /// before.
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"", "data"})
     void whereNothingCanBeWrittenTheUserGetsAFolderOfTheirOwn(String readOnly) throws IOException {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class StartErrorsIT {
         other.close();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -90,6 +92,7 @@ class StartErrorsIT {
                 .contains(allowed);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"remote.log.storage.system.enable=true"})
     void whatProtectsDataOrAccessIsRefusedWhileItIsNotBuilt(String setting) {
@@ -98,6 +101,7 @@ class StartErrorsIT {
                 .contains("Keep Apache Kafka on brokers that host topics with");
     }
 
+    @Tag("long")
     @Test
     void aListenerWithoutItsLoginsIsRefused() {
         assertThat(
@@ -128,6 +132,7 @@ class StartErrorsIT {
                 .doesNotContain("hush");
     }
 
+    @Tag("long")
     @Test
     void aClassThatMakesTlsEnginesMustBeThere() {
         assertThat(
@@ -146,6 +151,7 @@ class StartErrorsIT {
                 .contains("node.id=1", "node.id=7", "use another directory");
     }
 
+    @Tag("long")
     @Test
     void aForeignClusterIdNamesTheFileAndBothIds() throws IOException {
         Path meta = other.dataDirectory().resolve("meta.properties");
@@ -182,6 +188,7 @@ class StartErrorsIT {
         other.stop();
     }
 
+    @Tag("long")
     @Test
     void aLockedDirectoryIsNamed() {
         node.start(Node.Kind.ODRADEK);
@@ -199,6 +206,7 @@ class StartErrorsIT {
         node.stop();
     }
 
+    @Tag("long")
     @Test
     void aFileInPlaceOfTheDirectoryIsNamed() {
         assertThat(refusal("--override", "log.dirs=" + node.propertiesFile()))
@@ -206,6 +214,7 @@ class StartErrorsIT {
                 .contains("correct log.dirs");
     }
 
+    @Tag("long")
     @Test
     void aDirectoryThatThisUserMayNotReadIsNotTakenForAnUnformattedOne() throws IOException {
         Path barred = Home.work().resolve("start-errors-barred");

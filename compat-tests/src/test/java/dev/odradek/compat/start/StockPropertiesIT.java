@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ class StockPropertiesIT {
         serves(home, file, "one");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"bootstrap.servers,KAFKA", "voters,KAFKA", "voters,ODRADEK"})
     void theFileOfKafkaIsServedUnchanged(String quorum, Node.Kind formatter) throws IOException {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How nodes are started behind one's back and stopped again.
@@ -70,6 +71,7 @@ class StopIT {
     }
 
     /// Whatever a node can read. Signal 0 reaches a process and does nothing.
+    @Tag("long")
     @Test
     void aNodeIsFoundByItsIdHoweverTheFileSaysIt() {
         try (Node node = Node.create("stop-written", Map.of("node.id", "17"))) {
@@ -134,6 +136,7 @@ class StopIT {
     }
 
     /// Its `ps` cuts long lines, and has hardly an option of the usual one.
+    @Tag("long")
     @Test
     void withTheToolsOfBusyboxNodesStartAndStopToo() {
         Requirement.program("busybox", "busybox");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class StorageToolIT {
         StockTool.Result run(Path root, List<String> arguments);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -79,6 +81,7 @@ class StorageToolIT {
         assertThat(directories("odradek")).isEqualTo(directories("kafka"));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -104,6 +107,7 @@ class StorageToolIT {
         assertThat(us).isEqualTo(kafka);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -135,6 +139,7 @@ class StorageToolIT {
         assertThat(us.output()).isNotBlank().doesNotContain("Exception", "\tat ");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {

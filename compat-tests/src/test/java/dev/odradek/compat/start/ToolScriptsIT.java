@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `bin/` has Apache Kafka's own tools, under the names of its scripts.
@@ -40,18 +40,21 @@ class ToolScriptsIT {
     }
 
     @Test
-    void eachToolHelpsAsTheClassOfKafkaDoes() throws IOException {
-        var names = new TreeSet<>(StockTool.names());
-        names.remove(STORAGE);
+    void eachToolHasAScript() throws IOException {
         try (Stream<Path> scripts = Files.list(Home.checkout().resolve("bin"))) {
             assertThat(scripts.filter(ToolScriptsIT::callsATool).map(ToolScriptsIT::tool))
-                    .containsExactlyInAnyOrderElementsOf(names);
+                    .containsExactlyInAnyOrderElementsOf(kafkaTools());
         }
+    }
 
-        names.parallelStream()
+    @Tag("long")
+    @Test
+    void eachToolHelpsAsTheClassOfKafkaDoes() {
+        kafkaTools().parallelStream()
                 .forEach(name -> assertThat(help(name)).as(name).isEqualTo(helpOfKafka(name)));
     }
 
+    @Tag("long")
     @Test
     void aWorkerOfConnectCopiesAFileThroughATopic() throws IOException {
         Path config = Home.checkout().resolve("config");
@@ -81,6 +84,10 @@ class ToolScriptsIT {
             }
             assertThat(room.resolve("logs/connect.log")).isNotEmptyFile();
         }
+    }
+
+    private static List<String> kafkaTools() {
+        return StockTool.names().stream().filter(name -> !name.equals(STORAGE)).sorted().toList();
     }
 
     private static boolean has(Path file, String content) {
