@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Apache Kafka's tools for clusters, against three nodes: they print what they print against
 /// Apache Kafka, by the transcripts in `cluster-transcripts/`.
+@Tag("long")
 class ClusterToolsIT {
     private static final int SHELL_STARTS_MAX = 20;
     private static final Node.Kind KIND = Node.Kind.underTest();
