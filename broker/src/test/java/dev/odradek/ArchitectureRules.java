@@ -227,6 +227,7 @@ record ArchitectureRules(String root) {
                 slices().matching(root + ".(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".broker.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".raft.(*)..").should().beFreeOfCycles(),
+                slices().matching(root + ".controller.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".groups.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".log.(*)..").should().beFreeOfCycles());
     }

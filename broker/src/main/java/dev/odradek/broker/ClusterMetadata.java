@@ -12,7 +12,7 @@ import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metadata.ObserverSnapshots;
 import dev.odradek.broker.storage.StorageCompatibility;
 import dev.odradek.controller.Controller;
-import dev.odradek.controller.Quorum;
+import dev.odradek.controller.spi.Quorum;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LockFile;
 import dev.odradek.log.node.LogDirectoryException;

@@ -4,7 +4,7 @@ import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.ProducerIds;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;

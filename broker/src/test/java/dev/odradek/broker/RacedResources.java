@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.Uuids;
+import dev.odradek.controller.decision.Uuids;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

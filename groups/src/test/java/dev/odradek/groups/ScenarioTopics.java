@@ -2,7 +2,7 @@ package dev.odradek.groups;
 
 import dev.odradek.groups.consumer.RegexResolver;
 import dev.odradek.groups.consumer.TopicRegexes;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayDeque;

@@ -1,5 +1,7 @@
 package dev.odradek.controller;
 
+import dev.odradek.controller.config.ConfigControl;
+import dev.odradek.controller.decision.ClusterView;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;

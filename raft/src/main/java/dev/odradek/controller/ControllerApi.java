@@ -1,5 +1,8 @@
 package dev.odradek.controller;
 
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 

@@ -5,6 +5,8 @@ import static dev.odradek.controller.ControllerApi.Callers.NODES;
 
 import dev.odradek.controller.ControllerApi.Callers;
 import dev.odradek.controller.ControllerApi.Operation;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.partition.ReassignmentControl;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;

@@ -1,5 +1,22 @@
 package dev.odradek.controller;
 
+import dev.odradek.controller.broker.BrokerControl;
+import dev.odradek.controller.broker.BrokerSessions;
+import dev.odradek.controller.broker.ProducerIdControl;
+import dev.odradek.controller.broker.RegistrationControl;
+import dev.odradek.controller.config.ConfigControl;
+import dev.odradek.controller.config.FeatureControl;
+import dev.odradek.controller.config.QuotaControl;
+import dev.odradek.controller.partition.PartitionControl;
+import dev.odradek.controller.partition.ReassignmentControl;
+import dev.odradek.controller.security.AclControl;
+import dev.odradek.controller.security.ScramControl;
+import dev.odradek.controller.security.TokenControl;
+import dev.odradek.controller.spi.ControllerSettings;
+import dev.odradek.controller.spi.MutationQuotas;
+import dev.odradek.controller.spi.Quorum;
+import dev.odradek.controller.topic.TopicControl;
+import dev.odradek.controller.topic.TopicDeletion;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 

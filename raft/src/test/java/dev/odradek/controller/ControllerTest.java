@@ -2,6 +2,8 @@ package dev.odradek.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.controller.broker.BrokerSessions;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.Feature;

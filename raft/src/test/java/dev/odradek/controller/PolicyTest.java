@@ -4,7 +4,8 @@ import static dev.odradek.controller.TestCluster.assigned;
 import static dev.odradek.controller.TestCluster.assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.TopicPolicy.NewTopic;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.TopicPolicy.NewTopic;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterConfigsRequest;

@@ -1,6 +1,15 @@
 package dev.odradek.controller;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.ConfigPolicy;
+import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.controller.spi.ControllerSettings;
+import dev.odradek.controller.spi.MutationQuotas;
+import dev.odradek.controller.spi.Quorum;
+import dev.odradek.controller.spi.TokenSettings;
+import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -48,13 +57,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A controller over a log that commits when the test says so, under virtual time.
-final class TestCluster {
-    static final int CONTROLLER = 9;
+public final class TestCluster {
+    public static final int CONTROLLER = 9;
     static final String CLUSTER_ID = "test-cluster";
-    static final long LEADER_IMBALANCE_CHECK_MS = 300_000;
-    static final long UNCLEAN_ELECTION_CHECK_MS = 300_000;
+    public static final long LEADER_IMBALANCE_CHECK_MS = 300_000;
+    public static final long UNCLEAN_ELECTION_CHECK_MS = 300_000;
 
-    static final TokenSettings TOKENS =
+    public static final TokenSettings TOKENS =
             new TokenSettings(TokenSecret.of("secret"), 7_000, 1_000, 10_000);
 
     /// What each batch of the log is said to take.
@@ -62,13 +71,13 @@ final class TestCluster {
 
     private static final long SNAPSHOT_AFTER_BYTES = 20 << 20;
 
-    final SimClock clock = new SimClock();
-    final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
+    public final SimClock clock = new SimClock();
+    public final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
     final TaskQueue queue = tasks.queue("controller", 1000);
-    final TestLog log = new TestLog();
-    final TestConfigs configs = new TestConfigs();
-    final Map<Integer, Long> epochs = new HashMap<>();
-    final Controller controller;
+    public final TestLog log = new TestLog();
+    public final TestConfigs configs = new TestConfigs();
+    public final Map<Integer, Long> epochs = new HashMap<>();
+    public final Controller controller;
     boolean commitsAtOnce = true;
     TopicPolicy topicPolicy = TopicPolicy.NONE;
     ConfigPolicy configPolicy = ConfigPolicy.NONE;
@@ -114,16 +123,16 @@ final class TestCluster {
     }
 
     /// A fresh cluster at the newest version with all its features, led in epoch 1.
-    static TestCluster fresh() {
+    public static TestCluster fresh() {
         return at(MetadataVersion.LATEST_PRODUCTION);
     }
 
-    static TestCluster at(MetadataVersion version) {
+    public static TestCluster at(MetadataVersion version) {
         return new TestCluster(bootstrap(version), LEADER_IMBALANCE_CHECK_MS, SNAPSHOT_AFTER_BYTES);
     }
 
     /// As with `auto.leader.rebalance.enable=false`.
-    static TestCluster withoutLeaderRebalance() {
+    public static TestCluster withoutLeaderRebalance() {
         return new TestCluster(
                 bootstrap(MetadataVersion.LATEST_PRODUCTION), 0, SNAPSHOT_AFTER_BYTES);
     }
@@ -134,7 +143,7 @@ final class TestCluster {
                 bootstrap(MetadataVersion.LATEST_PRODUCTION), LEADER_IMBALANCE_CHECK_MS, bytes);
     }
 
-    static TestCluster with(MutationQuotas mutations) {
+    public static TestCluster with(MutationQuotas mutations) {
         return new TestCluster(
                 bootstrap(MetadataVersion.LATEST_PRODUCTION),
                 LEADER_IMBALANCE_CHECK_MS,
@@ -154,31 +163,31 @@ final class TestCluster {
         return records;
     }
 
-    static VersionedRecord feature(String name, int level) {
+    public static VersionedRecord feature(String name, int level) {
         return VersionedRecord.of(
                 new FeatureLevelRecord().name(name).featureLevel((short) level), 0);
     }
 
-    void lead(int epoch) {
+    public void lead(int epoch) {
         log.epoch = epoch;
         controller.onLeaderChange(new LeaderAndEpoch(CONTROLLER, epoch));
         settle();
     }
 
-    void loseLeadership(int epoch) {
+    public void loseLeadership(int epoch) {
         log.epoch = -1;
         controller.onLeaderChange(new LeaderAndEpoch(CONTROLLER + 1, epoch));
         settle();
     }
 
-    void settle() {
+    public void settle() {
         tasks.runDue();
         while (commitsAtOnce && log.commitAll(controller)) {
             tasks.runDue();
         }
     }
 
-    void advance(long ms) {
+    public void advance(long ms) {
         for (long left = ms; left > 0; left -= 100) {
             tasks.runForMs(Math.min(left, 100));
             settle();
@@ -186,7 +195,7 @@ final class TestCluster {
     }
 
     /// Time passes in which only these brokers are heard of.
-    void advanceWith(long ms, int... alive) {
+    public void advanceWith(long ms, int... alive) {
         for (long left = ms; left > 0; left -= 1_000) {
             advance(Math.min(left, 1_000));
             for (int id : alive) {
@@ -195,7 +204,7 @@ final class TestCluster {
         }
     }
 
-    ClusterImage image() {
+    public ClusterImage image() {
         return controller.committedImage();
     }
 
@@ -212,7 +221,7 @@ final class TestCluster {
         return answer;
     }
 
-    <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request) {
+    public <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request) {
         R answer = begin(api, api.highestStableVersion(), request).get();
         if (answer == null) {
             throw new AssertionError(api + " was not answered");
@@ -221,7 +230,7 @@ final class TestCluster {
     }
 
     /// Asks from within the controller's own process.
-    <Q extends Message, R extends Message> R askLocally(Api<Q, R> api, Q request) {
+    public <Q extends Message, R extends Message> R askLocally(Api<Q, R> api, Q request) {
         var answer = new AtomicReference<@Nullable R>();
         controller.submit(
                 api, ControllerContext.local(api.highestStableVersion()), request, answer::set);
@@ -229,23 +238,23 @@ final class TestCluster {
         return Objects.requireNonNull(answer.get());
     }
 
-    PartitionRegistration partition(String topic, int id) {
+    public PartitionRegistration partition(String topic, int id) {
         return Objects.requireNonNull(image().topics().partition(topic, id));
     }
 
-    BrokerRegistration broker(int id) {
+    public BrokerRegistration broker(int id) {
         return Objects.requireNonNull(image().broker(id));
     }
 
     /// The broker's process died, and a new one has read its registration.
     ///
     /// @param previousEpoch what it knows of its last life; -1 when it may have lost something
-    void restart(int id, long previousEpoch) {
+    public void restart(int id, long previousEpoch) {
         restart(id, previousEpoch, directory(id));
     }
 
     /// As [#restart(int, long)], with another log directory than before.
-    void restart(int id, long previousEpoch, Uuid directory) {
+    public void restart(int id, long previousEpoch, Uuid directory) {
         controller.brokerIsGone(id, broker(id).epoch(), clock.monotonicMs());
         var response =
                 ask(
@@ -257,11 +266,11 @@ final class TestCluster {
         beat(id, _ -> {});
     }
 
-    static Uuid directory(int broker) {
+    public static Uuid directory(int broker) {
         return new Uuid(1000, 1000 + broker);
     }
 
-    BrokerRegistrationRequest registration(int id, Uuid incarnation) {
+    public BrokerRegistrationRequest registration(int id, Uuid incarnation) {
         var request =
                 new BrokerRegistrationRequest()
                         .brokerId(id)
@@ -287,13 +296,13 @@ final class TestCluster {
         return request;
     }
 
-    BrokerRegistrationResponse register(int id) {
+    public BrokerRegistrationResponse register(int id) {
         var response = ask(Apis.BROKER_REGISTRATION, registration(id, new Uuid(50, id)));
         epochs.put(id, response.brokerEpoch());
         return response;
     }
 
-    BrokerHeartbeatResponse beat(int id, Consumer<BrokerHeartbeatRequest> wish) {
+    public BrokerHeartbeatResponse beat(int id, Consumer<BrokerHeartbeatRequest> wish) {
         var request =
                 new BrokerHeartbeatRequest()
                         .brokerId(id)
@@ -304,7 +313,7 @@ final class TestCluster {
     }
 
     /// Registers the brokers and has them unfenced.
-    TestCluster brokers(int... ids) {
+    public TestCluster brokers(int... ids) {
         for (int id : ids) {
             register(id);
             beat(id, _ -> {});
@@ -312,13 +321,14 @@ final class TestCluster {
         return this;
     }
 
-    CreateTopicsResponse.CreatableTopicResult create(CreatableTopic topic) {
+    public CreateTopicsResponse.CreatableTopicResult create(CreatableTopic topic) {
         var request = new CreateTopicsRequest();
         request.topics().add(topic);
         return ask(Apis.CREATE_TOPICS, request).topics().getFirst();
     }
 
-    CreateTopicsResponse.CreatableTopicResult create(String name, int partitions, int factor) {
+    public CreateTopicsResponse.CreatableTopicResult create(
+            String name, int partitions, int factor) {
         return create(
                 new CreatableTopic()
                         .name(name)
@@ -326,14 +336,14 @@ final class TestCluster {
                         .replicationFactor((short) factor));
     }
 
-    static CreatableReplicaAssignment assignment(int partition, Integer... brokers) {
+    public static CreatableReplicaAssignment assignment(int partition, Integer... brokers) {
         return new CreatableReplicaAssignment()
                 .partitionIndex(partition)
                 .brokerIds(new ArrayList<>(List.of(brokers)));
     }
 
     /// A topic whose replicas are where the test wants them.
-    static CreatableTopic assigned(String name, CreatableReplicaAssignment... all) {
+    public static CreatableTopic assigned(String name, CreatableReplicaAssignment... all) {
         var topic = new CreatableTopic().name(name).numPartitions(-1).replicationFactor((short) -1);
         topic.assignments().addAll(List.of(all));
         return topic;
@@ -343,7 +353,7 @@ final class TestCluster {
     ///
     /// @param replicas null to cancel
     /// @return the partition's error code
-    short reassign(String name, @Nullable List<Integer> replicas) {
+    public short reassign(String name, @Nullable List<Integer> replicas) {
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic().name(name);
         topic.partitions()
                 .add(
@@ -362,7 +372,7 @@ final class TestCluster {
 
     /// @param type 0 for the preferred replica, 1 for an unclean election
     /// @return the partition's error code
-    short elect(int type, String name, int partition) {
+    public short elect(int type, String name, int partition) {
         var wanted = new ElectLeadersRequest.TopicPartitions().topic(name);
         wanted.partitions().add(partition);
         var request =
@@ -379,7 +389,7 @@ final class TestCluster {
 
     /// @param operation 0 to set, 1 to delete, 2 to append, 3 to subtract
     /// @return the resource's error code
-    short alterConfig(
+    public short alterConfig(
             ConfigResource.Type type, String name, String key, int operation, String value) {
         var resource =
                 new IncrementalAlterConfigsRequest.AlterConfigsResource()
@@ -397,7 +407,7 @@ final class TestCluster {
     }
 
     /// The leader of the partition takes all replicas into the ISR.
-    AlterPartitionResponse expand(Uuid topicId, int id, PartitionRegistration partition) {
+    public AlterPartitionResponse expand(Uuid topicId, int id, PartitionRegistration partition) {
         var asked =
                 new AlterPartitionRequest.PartitionData()
                         .partitionIndex(id)
@@ -422,19 +432,19 @@ final class TestCluster {
     }
 
     /// Keeps what is appended, commits on demand.
-    static final class TestLog implements Quorum {
-        final List<VersionedRecord> records = new ArrayList<>();
+    public static final class TestLog implements Quorum {
+        public final List<VersionedRecord> records = new ArrayList<>();
         final List<CommittedBatch> uncommitted = new ArrayList<>();
         final List<OffsetAndEpoch> snapshots = new ArrayList<>();
-        Set<Integer> voters = Set.of(CONTROLLER);
-        short kraftVersion = 1;
-        ApiError kraftUpgrade = ApiError.NONE;
+        public Set<Integer> voters = Set.of(CONTROLLER);
+        public short kraftVersion = 1;
+        public ApiError kraftUpgrade = ApiError.NONE;
         int epoch = -1;
         // Thrown by each append, which is counted all the same.
-        @Nullable Error broken;
-        int appends;
+        public @Nullable Error broken;
+        public int appends;
         // The leader change record that begins an epoch has taken offset 0.
-        long end = 1;
+        public long end = 1;
 
         @Override
         public long append(int inEpoch, List<VersionedRecord> batch) {

@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.controller.ApiError;
-import dev.odradek.controller.ConfigRules;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.ConfigRules;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
 import dev.odradek.wire.ErrorCode;

@@ -2,7 +2,7 @@ package dev.odradek.broker.config;
 
 import dev.odradek.broker.config.ChangeOutcome.Accepted;
 import dev.odradek.broker.config.ChangeOutcome.Refused;
-import dev.odradek.controller.ListEdit;
+import dev.odradek.controller.config.ListEdit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

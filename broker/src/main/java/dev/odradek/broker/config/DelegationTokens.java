@@ -1,6 +1,6 @@
 package dev.odradek.broker.config;
 
-import dev.odradek.controller.TokenSettings;
+import dev.odradek.controller.spi.TokenSettings;
 import dev.odradek.metadata.TokenSecret;
 import org.jspecify.annotations.Nullable;
 

@@ -23,7 +23,7 @@ import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.sharestate.ShareStates;

@@ -4,7 +4,7 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ShareGroupSettings;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.sharestate.ShareCoordinatorSettings;
 import dev.odradek.groups.sharestate.ShareCoordinatorShard;
 import dev.odradek.groups.sharestate.ShareOperations;

@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.groups.consumer.RegexResolver;
 import dev.odradek.groups.consumer.TopicRegexes;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import java.util.Collection;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.function.Consumer;

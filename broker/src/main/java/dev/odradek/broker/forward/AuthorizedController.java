@@ -5,7 +5,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.acl.AuthorizationResult;
 import dev.odradek.broker.security.acl.Authorizer;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;

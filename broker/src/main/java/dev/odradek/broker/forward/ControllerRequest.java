@@ -3,7 +3,7 @@ package dev.odradek.broker.forward;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MalformedMessageException;

@@ -4,7 +4,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;

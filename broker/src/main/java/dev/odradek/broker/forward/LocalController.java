@@ -1,7 +1,7 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.controller.Controller;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.raft.driver.QuorumRequests;
 import dev.odradek.raft.driver.RequestOrigin;
 import dev.odradek.wire.Api;

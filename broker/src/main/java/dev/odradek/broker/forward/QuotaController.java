@@ -2,7 +2,7 @@ package dev.odradek.broker.forward;
 
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.quota.ClientQuotas;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;

@@ -4,7 +4,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.acl.Client;
 import dev.odradek.broker.security.acl.PluggedAuthorizer;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.Apis;

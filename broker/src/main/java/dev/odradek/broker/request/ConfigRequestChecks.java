@@ -5,7 +5,7 @@ import dev.odradek.broker.config.ChangeOutcome;
 import dev.odradek.broker.config.ConfigChange;
 import dev.odradek.broker.config.ConfigChanges;
 import dev.odradek.broker.config.Scope;
-import dev.odradek.controller.ApiError;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.ErrorCode;

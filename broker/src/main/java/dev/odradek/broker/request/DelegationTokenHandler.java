@@ -8,7 +8,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.ForwardedHandler;
-import dev.odradek.controller.TokenControl;
+import dev.odradek.controller.security.TokenControl;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;

@@ -4,7 +4,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.controller.AclControl;
+import dev.odradek.controller.security.AclControl;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;

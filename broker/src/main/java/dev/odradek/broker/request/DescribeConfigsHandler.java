@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.controller.ApiError;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;

@@ -3,7 +3,7 @@ package dev.odradek.broker.request;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.controller.ScramControl;
+import dev.odradek.controller.security.ScramControl;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;

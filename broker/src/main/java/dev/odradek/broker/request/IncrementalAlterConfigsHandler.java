@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.request.ConfigRequestChecks.Asked;
-import dev.odradek.controller.ApiError;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.broker.config.ConfigChange.Operation;
-import dev.odradek.controller.ApiError;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;

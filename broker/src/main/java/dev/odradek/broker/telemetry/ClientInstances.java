@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.controller.Uuids;
+import dev.odradek.controller.decision.Uuids;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.compress.Compression;

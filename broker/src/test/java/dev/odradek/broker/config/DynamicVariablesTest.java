@@ -2,7 +2,7 @@ package dev.odradek.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.ApiError;
+import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;

@@ -10,7 +10,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.sim.SimClock;

@@ -17,7 +17,7 @@ import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.request.ApiVersionsHandler;
 import dev.odradek.broker.request.FeatureView;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.wire.Api;

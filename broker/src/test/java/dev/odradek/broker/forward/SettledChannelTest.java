@@ -2,7 +2,7 @@ package dev.odradek.broker.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;

@@ -14,7 +14,7 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.ControllerHandlers;
 import dev.odradek.broker.peer.FakePeers;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.Provenance;

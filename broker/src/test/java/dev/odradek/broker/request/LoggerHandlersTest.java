@@ -9,7 +9,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.forward.ControllerChannel;
-import dev.odradek.controller.ControllerContext;
+import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.sim.SimClock;

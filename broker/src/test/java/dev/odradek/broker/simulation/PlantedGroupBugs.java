@@ -59,7 +59,7 @@ final class PlantedGroupBugs {
                                             "groups.consumer.TargetAssignments",
                                             "raiseEpoch",
                                             "of",
-                                            "dev.odradek.groups.consumer.KnownTopicHashes"))
+                                            "dev.odradek.groups.heartbeat.KnownTopicHashes"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
                     bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
                             .describedAs(
@@ -128,7 +128,7 @@ final class PlantedGroupBugs {
                                             "groups.streams.MemberReport",
                                             "configure",
                                             "of",
-                                            "dev.odradek.groups.consumer.TopicsHash"))
+                                            "dev.odradek.groups.heartbeat.TopicsHash"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH));
 
     private PlantedGroupBugs() {}

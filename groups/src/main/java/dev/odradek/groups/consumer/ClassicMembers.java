@@ -2,6 +2,7 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.classic.AssignmentProtocol;
 import dev.odradek.groups.classic.ClassicGroup;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;

@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ConsumerGroupDescribeRequest;

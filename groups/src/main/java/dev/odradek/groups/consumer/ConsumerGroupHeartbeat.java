@@ -5,6 +5,8 @@ import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.classic.Membership;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;

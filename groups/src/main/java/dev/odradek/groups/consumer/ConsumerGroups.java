@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.classic.ClassicProtocol;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.Reentry;

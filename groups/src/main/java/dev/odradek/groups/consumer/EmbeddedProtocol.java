@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.codec.MessageWriter;

@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.HashSet;

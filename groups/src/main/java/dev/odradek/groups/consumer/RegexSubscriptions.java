@@ -1,5 +1,6 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.Reentry;

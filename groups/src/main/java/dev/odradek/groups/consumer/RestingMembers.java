@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.StandingAnswer;
 import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;

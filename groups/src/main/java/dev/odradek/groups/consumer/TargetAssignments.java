@@ -4,6 +4,8 @@ import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
 import dev.odradek.groups.assignor.Racks;
+import dev.odradek.groups.heartbeat.KnownTopicHashes;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;

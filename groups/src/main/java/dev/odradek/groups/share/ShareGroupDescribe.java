@@ -1,8 +1,8 @@
 package dev.odradek.groups.share;
 
 import dev.odradek.groups.assignor.SimpleAssignor;
-import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.directory.Group;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ShareGroupDescribeRequest;

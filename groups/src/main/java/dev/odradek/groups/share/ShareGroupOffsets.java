@@ -1,7 +1,7 @@
 package dev.odradek.groups.share;
 
-import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.directory.Group;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.sharestate.SharePartitionKey;

@@ -2,7 +2,7 @@ package dev.odradek.groups.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.consumer.ConsumerGroup;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.share.StatePartitions.Topic;

@@ -1,6 +1,6 @@
 package dev.odradek.groups.share;
 
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
 import java.util.HashSet;

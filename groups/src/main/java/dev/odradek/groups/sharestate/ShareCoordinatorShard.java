@@ -2,7 +2,7 @@ package dev.odradek.groups.sharestate;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;

@@ -1,6 +1,6 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.consumer.Refusal;
+import dev.odradek.groups.heartbeat.Refusal;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;

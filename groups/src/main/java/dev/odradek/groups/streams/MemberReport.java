@@ -1,8 +1,8 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.consumer.Refusal;
-import dev.odradek.groups.consumer.TopicsHash;
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.TopicsHash;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;

@@ -1,11 +1,11 @@
 package dev.odradek.groups.streams;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.directory.ClaimedMember;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.directory.RetentionStart;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;

@@ -1,10 +1,10 @@
 package dev.odradek.groups.streams;
 
 import dev.odradek.groups.classic.ClassicGroup;
-import dev.odradek.groups.consumer.Refusal;
-import dev.odradek.groups.consumer.TopicsView;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;

@@ -1,6 +1,6 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.StreamsGroupTopologyValue.Subtopology;
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse.Endpoint;

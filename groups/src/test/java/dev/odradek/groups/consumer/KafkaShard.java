@@ -2,6 +2,7 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.GroupRecordCodec;
 import dev.odradek.groups.GroupScenario;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;

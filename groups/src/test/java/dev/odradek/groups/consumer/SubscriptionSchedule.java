@@ -2,6 +2,7 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MessageWriter;

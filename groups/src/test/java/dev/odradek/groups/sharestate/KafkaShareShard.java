@@ -1,6 +1,6 @@
 package dev.odradek.groups.sharestate;
 
-import dev.odradek.groups.consumer.TopicsView;
+import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.EncodedRecord;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;

@@ -1,9 +1,9 @@
 package dev.odradek.broker.plugin.kafka;
 
-import dev.odradek.controller.ApiError;
-import dev.odradek.controller.ConfigPolicy;
-import dev.odradek.controller.TopicPolicy;
-import dev.odradek.controller.TopicPolicy.NewTopic;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.ConfigPolicy;
+import dev.odradek.controller.spi.TopicPolicy;
+import dev.odradek.controller.spi.TopicPolicy.NewTopic;
 import dev.odradek.wire.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;

@@ -8,7 +8,7 @@ import static dev.odradek.metadata.ResourceType.USER;
 
 import dev.odradek.broker.security.acl.Action.Purpose;
 import dev.odradek.broker.security.acl.Rule.Effect;
-import dev.odradek.controller.TokenControl;
+import dev.odradek.controller.security.TokenControl;
 import dev.odradek.metadata.DelegationToken;
 import dev.odradek.wire.Principal;
 import dev.odradek.wire.message.Apis;

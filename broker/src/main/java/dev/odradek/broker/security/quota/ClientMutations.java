@@ -1,8 +1,8 @@
 package dev.odradek.broker.security.quota;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.controller.ApiError;
-import dev.odradek.controller.MutationQuota;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.wire.ErrorCode;
 
 /// One request for changes of the cluster, of a client that has a quota for them. Whoever has used

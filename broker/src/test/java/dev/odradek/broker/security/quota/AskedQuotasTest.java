@@ -10,7 +10,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.forward.ForwardedHandler;
-import dev.odradek.controller.MutationQuota;
+import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.sim.SimClock;

@@ -1,0 +1,278 @@
+package dev.odradek.controller.broker;
+
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.controller.spi.ControllerSettings;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.DirectoryId;
+import dev.odradek.metadata.Feature;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.VersionRange;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.BrokerRegistrationRequest;
+import dev.odradek.wire.message.BrokerRegistrationResponse;
+import dev.odradek.wire.message.ControllerRegistrationRequest;
+import dev.odradek.wire.message.ControllerRegistrationResponse;
+import dev.odradek.wire.message.UnregisterBrokerRequest;
+import dev.odradek.wire.message.UnregisterBrokerResponse;
+import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import dev.odradek.wire.metadata.RegisterControllerRecord;
+import dev.odradek.wire.metadata.UnregisterBrokerRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which processes belong to the cluster, and under which epoch. Source: Kafka 4.3.1
+/// ClusterControlManager, ReplicationControlManager.
+public final class RegistrationControl {
+    private final ControllerSettings settings;
+    private final BrokerSessions sessions;
+
+    public RegistrationControl(ControllerSettings settings, BrokerSessions sessions) {
+        this.settings = settings;
+        this.sessions = sessions;
+    }
+
+    /// A broker process started, or tells more about itself.
+    ///
+    /// @param newEpoch what a new incarnation's epoch would be: the log's end
+    /// @param kraftVersion the finalized `kraft.version`
+    public Decision<BrokerRegistrationResponse> register(
+            ClusterView view,
+            ControllerContext context,
+            BrokerRegistrationRequest request,
+            long newEpoch,
+            short kraftVersion,
+            long nowMs) {
+        var response = new BrokerRegistrationResponse();
+        int id = request.brokerId();
+        BrokerRegistration existing = view.image().broker(id);
+        ErrorCode error = check(view, context, request, existing, kraftVersion, nowMs);
+        if (error != ErrorCode.NONE) {
+            return Decision.answer(response.errorCode(error.code()));
+        }
+        var record =
+                new RegisterBrokerRecord()
+                        .brokerId(id)
+                        .incarnationId(request.incarnationId())
+                        .rack(request.rack());
+        for (var l : request.listeners()) {
+            record.endPoints()
+                    .add(
+                            new RegisterBrokerRecord.BrokerEndpoint()
+                                    .name(l.name())
+                                    .host(l.host())
+                                    .port(l.port())
+                                    .securityProtocol(l.securityProtocol()));
+        }
+        for (var f : request.features()) {
+            record.features()
+                    .add(
+                            new RegisterBrokerRecord.BrokerFeature()
+                                    .name(f.name())
+                                    .minSupportedVersion(f.minSupportedVersion())
+                                    .maxSupportedVersion(f.maxSupportedVersion()));
+        }
+        if (view.version().isDirectoryAssignmentSupported()) {
+            record.logDirs(new ArrayList<>(request.logDirs()));
+        }
+        var records = new ArrayList<VersionedRecord>();
+        if (existing != null && existing.incarnationId().equals(request.incarnationId())) {
+            record.brokerEpoch(existing.epoch())
+                    .fenced(existing.fenced())
+                    .inControlledShutdown(existing.inControlledShutdown());
+        } else {
+            boolean wasClean =
+                    context.apiVersion() >= 3
+                            && existing != null
+                            && existing.epoch() == request.previousBrokerEpoch();
+            records.addAll(cleanUp(view, id, wasClean, request.logDirs()));
+            record.brokerEpoch(newEpoch);
+        }
+        // The registration comes last: if only what is before it survives, the broker tries again.
+        records.add(new VersionedRecord(record, view.version().registerBrokerRecordVersion()));
+        return Decision.of(records, response.brokerEpoch(record.brokerEpoch()));
+    }
+
+    private ErrorCode check(
+            ClusterView view,
+            ControllerContext context,
+            BrokerRegistrationRequest request,
+            @Nullable BrokerRegistration existing,
+            short kraftVersion,
+            long nowMs) {
+        if (!settings.clusterId().equals(request.clusterId())) {
+            return ErrorCode.INCONSISTENT_CLUSTER_ID;
+        }
+        if (existing != null
+                && !existing.incarnationId().equals(request.incarnationId())
+                && isAlive(existing, context, nowMs)) {
+            return ErrorCode.DUPLICATE_BROKER_REGISTRATION;
+        }
+        if (request.isMigratingZkBroker()) {
+            return ErrorCode.BROKER_ID_NOT_REGISTERED;
+        }
+        if (view.version().isDirectoryAssignmentSupported()
+                && !areDirectoriesValid(view, request)) {
+            return ErrorCode.INVALID_REGISTRATION;
+        }
+        return checkFeatures(view, request, kraftVersion);
+    }
+
+    /// Whether the process that registered before counts as alive. When the active controller's own
+    /// process registers, an earlier one on its directories is dead, and only what was heard from
+    /// elsewhere speaks for another.
+    private boolean isAlive(BrokerRegistration earlier, ControllerContext context, long nowMs) {
+        boolean isSelf = context.isLocal() && earlier.id() == settings.nodeId();
+        return sessions.isValid(earlier.id(), earlier.epoch(), nowMs)
+                && (!isSelf || sessions.wasHeardFromElsewhere(earlier.id(), earlier.epoch()));
+    }
+
+    private static boolean areDirectoriesValid(
+            ClusterView view, BrokerRegistrationRequest request) {
+        var directories = new HashSet<>(request.logDirs());
+        return !directories.isEmpty()
+                && directories.size() == request.logDirs().size()
+                && directories.stream().noneMatch(DirectoryId::isReserved)
+                && view.image().brokers().values().stream()
+                        .filter(b -> b.id() != request.brokerId())
+                        .noneMatch(b -> b.directories().stream().anyMatch(directories::contains));
+    }
+
+    private static ErrorCode checkFeatures(
+            ClusterView view, BrokerRegistrationRequest request, short kraftVersion) {
+        Map<String, Short> finalized = new HashMap<>(view.image().features().finalizedLevels());
+        finalized.put(Feature.KRAFT_VERSION.featureName(), kraftVersion);
+        boolean knowsMetadataVersion = false;
+        var ranges = new HashMap<String, VersionRange>();
+        for (var feature : request.features()) {
+            short min = feature.minSupportedVersion();
+            short max = feature.maxSupportedVersion();
+            if (min < 0 || max < min) {
+                return ErrorCode.INVALID_REQUEST;
+            }
+            ranges.put(feature.name(), new VersionRange(min, max));
+            knowsMetadataVersion |= feature.name().equals(MetadataVersion.FEATURE_NAME);
+        }
+        for (var range : ranges.entrySet()) {
+            if (!range.getValue().contains(finalized.getOrDefault(range.getKey(), (short) 0))) {
+                return ErrorCode.UNSUPPORTED_VERSION;
+            }
+        }
+        if (!knowsMetadataVersion) {
+            return ErrorCode.INVALID_REGISTRATION;
+        }
+        for (var feature : finalized.entrySet()) {
+            if (feature.getValue() != 0 && !ranges.containsKey(feature.getKey())) {
+                return ErrorCode.UNSUPPORTED_VERSION;
+            }
+        }
+        return ErrorCode.NONE;
+    }
+
+    /// What an earlier incarnation of a broker left in the partitions.
+    ///
+    /// @param directories the log directories that it has now
+    private static List<VersionedRecord> cleanUp(
+            ClusterView view, int id, boolean wasClean, List<Uuid> directories) {
+        if (!view.image().features().isElrEnabled()) {
+            return BrokerControl.leaveIsrs(view, id);
+        }
+        Predicate<PartitionRegistration> isLost =
+                partition -> !wasClean || isReplaceable(partition, id, directories);
+        List<VersionedRecord> records =
+                view.move(
+                        ClusterView.Movement.loss(id),
+                        view.index().with(id),
+                        p -> isComplete(p, id) && isLost.test(p));
+        records.addAll(
+                view.move(
+                        ClusterView.Movement.removal(id),
+                        view.index().with(id),
+                        p -> p.isr().contains(id) && !isLost.test(p)));
+        return records;
+    }
+
+    /// Whether the directory of a replica is not there any more, as after a change of disks, and
+    /// another replica has all that it had: it will begin anew, and must not lead before it is in
+    /// sync. Where no other one has, its files may come back in another directory.
+    private static boolean isReplaceable(
+            PartitionRegistration partition, int id, List<Uuid> directories) {
+        return DirectoryId.isGone(partition.directory(id), directories)
+                && Stream.concat(partition.isr().stream(), partition.elr().stream())
+                        .anyMatch(other -> other != id);
+    }
+
+    /// Whether the replica there has all that is committed.
+    private static boolean isComplete(PartitionRegistration partition, int id) {
+        return partition.isr().contains(id) || partition.elr().contains(id);
+    }
+
+    /// Forgets a broker.
+    public Decision<UnregisterBrokerResponse> unregister(
+            ClusterView view, UnregisterBrokerRequest request) {
+        int id = request.brokerId();
+        BrokerRegistration broker = view.image().broker(id);
+        if (broker == null) {
+            return Decision.answer(
+                    new UnregisterBrokerResponse()
+                            .errorCode(ErrorCode.BROKER_ID_NOT_REGISTERED.code())
+                            .errorMessage("Broker ID " + id + " is not currently registered"));
+        }
+        var records =
+                new ArrayList<>(
+                        view.move(
+                                ClusterView.Movement.removal(id),
+                                view.index().with(id),
+                                p -> isComplete(p, id)));
+        records.add(
+                VersionedRecord.of(
+                        new UnregisterBrokerRecord().brokerId(id).brokerEpoch(broker.epoch()), 0));
+        return Decision.of(records, new UnregisterBrokerResponse().errorMessage(null));
+    }
+
+    /// A controller process started (KIP-919).
+    public Decision<ControllerRegistrationResponse> register(
+            ClusterView view, ControllerRegistrationRequest request) {
+        var response = new ControllerRegistrationResponse().errorMessage(null);
+        if (!view.version().isControllerRegistrationSupported()) {
+            return Decision.answer(
+                    response.errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+                            .errorMessage(
+                                    "The current MetadataVersion is too old to support controller"
+                                            + " registrations."));
+        }
+        var record =
+                new RegisterControllerRecord()
+                        .controllerId(request.controllerId())
+                        .incarnationId(request.incarnationId())
+                        .zkMigrationReady(false);
+        for (var l : request.listeners()) {
+            record.endPoints()
+                    .add(
+                            new RegisterControllerRecord.ControllerEndpoint()
+                                    .name(l.name())
+                                    .host(l.host())
+                                    .port(l.port())
+                                    .securityProtocol(l.securityProtocol()));
+        }
+        for (var f : request.features()) {
+            record.features()
+                    .add(
+                            new RegisterControllerRecord.ControllerFeature()
+                                    .name(f.name())
+                                    .minSupportedVersion(f.minSupportedVersion())
+                                    .maxSupportedVersion(f.maxSupportedVersion()));
+        }
+        return Decision.atomic(List.of(VersionedRecord.of(record, 0)), response);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.odradek.controller.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Changes of a setting whose value is a comma-separated list. Blanks around an entry do not count.
+public final class ListEdit {
+    private ListEdit() {}
+
+    /// The list with the entries of `added` that it does not have yet.
+    public static String append(@Nullable String list, @Nullable String added) {
+        List<String> entries = entries(list);
+        entries(added).stream().filter(entry -> !entries.contains(entry)).forEach(entries::add);
+        return String.join(",", entries);
+    }
+
+    /// The list without the entries of `removed`.
+    public static String subtract(@Nullable String list, @Nullable String removed) {
+        List<String> entries = entries(list);
+        entries.removeAll(entries(removed));
+        return String.join(",", entries);
+    }
+
+    private static List<String> entries(@Nullable String list) {
+        List<String> entries = new ArrayList<>();
+        for (String entry : list == null ? new String[0] : list.split(",", -1)) {
+            if (!entry.isBlank()) {
+                entries.add(entry.strip());
+            }
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,130 @@
+package dev.odradek.controller.decision;
+
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicsDelta;
+import dev.odradek.wire.codec.Uuid;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// Finds the partitions that a broker has to do with, so that its coming and going costs as much as
+/// it has, not as much as there is. Kept beside an image and, as that is, never changed: the next
+/// one shares most of it. It names topics, not partitions, which keeps it small.
+///
+/// @param tallies by who asks, then by topic: how many of its partitions answer; none is 0
+/// @param leaderships by broker: how many partitions it leads; none is 0
+public record PartitionIndex(
+        PMap<Integer, PMap<Uuid, Integer>> tallies, PMap<Integer, Integer> leaderships) {
+    static final PartitionIndex EMPTY =
+            new PartitionIndex(HashTreePMap.empty(), HashTreePMap.empty());
+
+    // Broker ids are not negative, so these can stand among them.
+    private static final int LEADERLESS = -1;
+    private static final int NOT_PREFERRED = -2;
+
+    /// Topics of which a partition has the broker in its ISR or among its eligible leaders.
+    public Set<Uuid> with(int brokerId) {
+        return topics(brokerId);
+    }
+
+    /// Topics of which a partition has no leader.
+    public Set<Uuid> leaderless() {
+        return topics(LEADERLESS);
+    }
+
+    /// Topics of which a partition is not led by its preferred replica.
+    public Set<Uuid> notPreferred() {
+        return topics(NOT_PREFERRED);
+    }
+
+    /// Whether any partition is led by that broker.
+    public boolean hasLeaderships(int brokerId) {
+        return leaderships.containsKey(brokerId);
+    }
+
+    private Set<Uuid> topics(int asker) {
+        PMap<Uuid, Integer> found = tallies.get(asker);
+        return found == null ? Set.of() : found.keySet();
+    }
+
+    /// The index after a delta.
+    PartitionIndex after(TopicsDelta delta) {
+        var changes = new Changes();
+        for (var topic : delta.deleted()) {
+            topic.partitions().values().forEach(partition -> changes.count(partition, -1));
+            changes.endTopic(topic.id());
+        }
+        for (var topic : delta.changed()) {
+            topic.partitions()
+                    .forEach((id, partition) -> {
+                        changes.count(topic.partitionBefore(id), -1);
+                        changes.count(partition, 1);
+                    });
+            changes.endTopic(topic.after().id());
+        }
+        return changes.apply();
+    }
+
+    /// Gathers what changes, so that each entry is written once.
+    private final class Changes {
+        private final Map<Integer, Integer> ofTopic = new HashMap<>();
+        private final Map<Integer, Integer> led = new HashMap<>();
+        private final Map<Integer, Map<Uuid, Integer>> gathered = new HashMap<>();
+
+        void count(@Nullable PartitionRegistration partition, int by) {
+            if (partition == null) {
+                return;
+            }
+            partition.isr().forEach(broker -> ofTopic.merge(broker, by, Integer::sum));
+            partition.elr().forEach(broker -> ofTopic.merge(broker, by, Integer::sum));
+            if (partition.hasLeader()) {
+                led.merge(partition.leader(), by, Integer::sum);
+            } else {
+                ofTopic.merge(LEADERLESS, by, Integer::sum);
+            }
+            if (partition.leader() != partition.preferredLeader()) {
+                ofTopic.merge(NOT_PREFERRED, by, Integer::sum);
+            }
+        }
+
+        void endTopic(Uuid topicId) {
+            ofTopic.forEach((asker, by) -> {
+                if (by != 0) {
+                    gathered.computeIfAbsent(asker, _ -> new HashMap<>()).put(topicId, by);
+                }
+            });
+            ofTopic.clear();
+        }
+
+        PartitionIndex apply() {
+            var newTallies = tallies;
+            for (var asker : gathered.entrySet()) {
+                PMap<Uuid, Integer> was =
+                        tallies.getOrDefault(asker.getKey(), HashTreePMap.empty());
+                PMap<Uuid, Integer> now = add(was, asker.getValue());
+                newTallies =
+                        now.isEmpty()
+                                ? newTallies.minus(asker.getKey())
+                                : newTallies.plus(asker.getKey(), now);
+            }
+            return new PartitionIndex(newTallies, add(leaderships, led));
+        }
+
+        private static <K> PMap<K, Integer> add(PMap<K, Integer> counts, Map<K, Integer> changes) {
+            var now = counts;
+            for (var change : changes.entrySet()) {
+                int by = change.getValue();
+                int count = counts.getOrDefault(change.getKey(), 0) + by;
+                if (count == 0) {
+                    now = now.minus(change.getKey());
+                } else if (by != 0) {
+                    now = now.plus(change.getKey(), count);
+                }
+            }
+            return now;
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/// Changes of existing partitions. [PartitionControl] handles ISR changes, leader elections and
+/// directory assignments; [ReassignmentControl] starts, cancels and lists reassignments.
+/// [ReplicaAssignments] validates manual replica lists, also those of new topics.
+///
+/// Threads: the controller's queue.
+@NullMarked
+package dev.odradek.controller.partition;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,227 @@
+package dev.odradek.controller.security;
+
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.Uuids;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.metadata.AclEntry;
+import dev.odradek.metadata.AclEntry.PatternType;
+import dev.odradek.metadata.AclEntry.PermissionType;
+import dev.odradek.metadata.AclOperation;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ResourceType;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.CreateAclsRequest;
+import dev.odradek.wire.message.CreateAclsRequest.AclCreation;
+import dev.odradek.wire.message.CreateAclsResponse;
+import dev.odradek.wire.message.CreateAclsResponse.AclCreationResult;
+import dev.odradek.wire.message.DeleteAclsRequest;
+import dev.odradek.wire.message.DeleteAclsRequest.DeleteAclsFilter;
+import dev.odradek.wire.message.DeleteAclsResponse;
+import dev.odradek.wire.message.DeleteAclsResponse.DeleteAclsFilterResult;
+import dev.odradek.wire.message.DeleteAclsResponse.DeleteAclsMatchingAcl;
+import dev.odradek.wire.message.DescribeAclsRequest;
+import dev.odradek.wire.message.DescribeAclsResponse;
+import dev.odradek.wire.message.DescribeAclsResponse.AclDescription;
+import dev.odradek.wire.message.DescribeAclsResponse.DescribeAclsResource;
+import dev.odradek.wire.metadata.RemoveAccessControlEntryRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/// Decides on the access control list, and describes it. Source: Kafka 4.3.1 AclApis and
+/// AclControlManager.
+public final class AclControl {
+    /// Entries that one request may delete.
+    private static final int DELETIONS_MAX = 10_000;
+
+    private final Uuids uuids;
+
+    public AclControl(RandomGenerator random) {
+        uuids = new Uuids(random);
+    }
+
+    /// Adds entries; each stands or falls by itself. Those that are there already stay.
+    public Decision<CreateAclsResponse> create(ClusterView view, CreateAclsRequest request) {
+        var known = new HashSet<>(view.image().acls().values());
+        var records = new ArrayList<VersionedRecord>();
+        var response = new CreateAclsResponse();
+        for (AclCreation creation : request.creations()) {
+            var entry =
+                    new AclEntry(
+                            creation.resourceType(),
+                            creation.resourceName(),
+                            creation.resourcePatternType(),
+                            creation.principal(),
+                            creation.host(),
+                            creation.operation(),
+                            creation.permissionType());
+            var result = new AclCreationResult();
+            ApiError error = check(entry);
+            if (error.isFailure()) {
+                result.errorCode(error.code().code()).errorMessage(error.message());
+            } else if (known.add(entry)) {
+                records.add(VersionedRecord.of(entry.toRecord(uuids.next()), 0));
+            }
+            response.results().add(result);
+        }
+        return Decision.atomic(records, response);
+    }
+
+    private static ApiError check(AclEntry entry) {
+        var resourceType = ResourceType.of(entry.resourceType());
+        var patternType = PatternType.of(entry.patternType());
+        var operation = AclOperation.of(entry.operation());
+        var permissionType = PermissionType.of(entry.permissionType());
+        if (resourceType == ResourceType.CLUSTER
+                && !entry.resourceName().equals(ResourceType.CLUSTER_NAME)) {
+            return invalid(
+                    "The only valid name for the CLUSTER resource is " + ResourceType.CLUSTER_NAME);
+        }
+        if (entry.resourceName().isEmpty()) {
+            return invalid("Invalid empty resource name");
+        }
+        if (resourceType == ResourceType.UNKNOWN || resourceType == ResourceType.ANY) {
+            return invalid("Invalid resourceType " + resourceType);
+        }
+        if (patternType != PatternType.LITERAL && patternType != PatternType.PREFIXED) {
+            return invalid("Invalid patternType " + patternType);
+        }
+        if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
+            return invalid("Invalid operation " + operation);
+        }
+        if (permissionType != PermissionType.ALLOW && permissionType != PermissionType.DENY) {
+            return invalid("Invalid permissionType " + permissionType);
+        }
+        return entry.principal().indexOf(':') >= 0
+                ? ApiError.NONE
+                : invalid(
+                        "Could not parse principal from `"
+                                + entry.principal()
+                                + "` (no colon is present separating the principal type from the"
+                                + " principal name)");
+    }
+
+    private static ApiError invalid(String message) {
+        return new ApiError(ErrorCode.INVALID_REQUEST, message);
+    }
+
+    /// Deletes what the filters pick, all of it or nothing.
+    public Decision<DeleteAclsResponse> delete(ClusterView view, DeleteAclsRequest request) {
+        Set<Uuid> deleted = new LinkedHashSet<>();
+        var response = new DeleteAclsResponse();
+        for (DeleteAclsFilter asked : request.filters()) {
+            var filter =
+                    AclFilter.of(
+                            asked.resourceTypeFilter(),
+                            asked.resourceNameFilter(),
+                            asked.patternTypeFilter(),
+                            asked.principalFilter(),
+                            asked.hostFilter(),
+                            asked.operation(),
+                            asked.permissionType());
+            var result = new DeleteAclsFilterResult();
+            response.filterResults().add(result);
+            String fault = filter.fault();
+            if (fault != null) {
+                result.errorCode(ErrorCode.INVALID_REQUEST.code()).errorMessage(fault);
+                continue;
+            }
+            view.image()
+                    .acls()
+                    .forEach((id, entry) -> {
+                        if (filter.matches(entry)) {
+                            deleted.add(id);
+                            result.matchingAcls().add(matching(entry));
+                        }
+                    });
+        }
+        if (deleted.size() > DELETIONS_MAX) {
+            return Decision.answer(tooMany(request));
+        }
+        return Decision.atomic(
+                deleted.stream()
+                        .map(id ->
+                                VersionedRecord.of(new RemoveAccessControlEntryRecord().id(id), 0))
+                        .toList(),
+                response);
+    }
+
+    private static DeleteAclsMatchingAcl matching(AclEntry entry) {
+        return new DeleteAclsMatchingAcl()
+                .resourceType(entry.resourceType())
+                .resourceName(entry.resourceName())
+                .patternType(entry.patternType())
+                .principal(entry.principal())
+                .host(entry.host())
+                .operation(entry.operation())
+                .permissionType(entry.permissionType());
+    }
+
+    private static DeleteAclsResponse tooMany(DeleteAclsRequest request) {
+        var response = new DeleteAclsResponse();
+        for (var _ : request.filters()) {
+            response.filterResults()
+                    .add(
+                            new DeleteAclsFilterResult()
+                                    .errorCode(ErrorCode.INVALID_REQUEST.code())
+                                    .errorMessage(
+                                            "Cannot remove more than "
+                                                    + DELETIONS_MAX
+                                                    + " acls in a single delete operation."));
+        }
+        return response;
+    }
+
+    /// Describes the entries that a filter picks, by resource.
+    public static DescribeAclsResponse describe(ClusterImage image, DescribeAclsRequest request) {
+        var filter =
+                AclFilter.of(
+                        request.resourceTypeFilter(),
+                        request.resourceNameFilter(),
+                        request.patternTypeFilter(),
+                        request.principalFilter(),
+                        request.hostFilter(),
+                        request.operation(),
+                        request.permissionType());
+        String fault = filter.fault();
+        if (fault != null) {
+            return new DescribeAclsResponse()
+                    .errorCode(ErrorCode.INVALID_REQUEST.code())
+                    .errorMessage(fault);
+        }
+        record Pattern(byte resourceType, String name, byte patternType) {}
+        Map<Pattern, DescribeAclsResource> resources = new LinkedHashMap<>();
+        for (AclEntry entry : image.acls().values()) {
+            if (filter.matches(entry)) {
+                resources
+                        .computeIfAbsent(
+                                new Pattern(
+                                        entry.resourceType(),
+                                        entry.resourceName(),
+                                        entry.patternType()),
+                                pattern ->
+                                        new DescribeAclsResource()
+                                                .resourceType(pattern.resourceType())
+                                                .resourceName(pattern.name())
+                                                .patternType(pattern.patternType()))
+                        .acls()
+                        .add(
+                                new AclDescription()
+                                        .principal(entry.principal())
+                                        .host(entry.host())
+                                        .operation(entry.operation())
+                                        .permissionType(entry.permissionType()));
+            }
+        }
+        var response = new DescribeAclsResponse();
+        response.resources().addAll(resources.values());
+        return response;
+    }
+}

@@ -1,0 +1,246 @@
+package dev.odradek.controller.security;
+
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.decision.Decision;
+import dev.odradek.controller.decision.Uuids;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.controller.spi.TokenSettings;
+import dev.odradek.metadata.DelegationToken;
+import dev.odradek.metadata.TokenSecret;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.Principal;
+import dev.odradek.wire.message.CreateDelegationTokenRequest;
+import dev.odradek.wire.message.CreateDelegationTokenResponse;
+import dev.odradek.wire.message.ExpireDelegationTokenRequest;
+import dev.odradek.wire.message.ExpireDelegationTokenResponse;
+import dev.odradek.wire.message.RenewDelegationTokenRequest;
+import dev.odradek.wire.message.RenewDelegationTokenResponse;
+import dev.odradek.wire.metadata.RemoveDelegationTokenRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides on delegation tokens: who has one, and how long. Times are ms since the epoch.
+///
+/// Source: KIP-48, KIP-373; Kafka 4.3.1 DelegationTokenControlManager.
+public final class TokenControl {
+    private static final Logger LOG =
+            LoggerFactory.getLogger("dev.odradek.controller.TokenControl");
+
+    /// The only type of principal that may renew tokens.
+    private static final String USER = "User";
+
+    /// Tokens removed in one go.
+    private static final int REMOVALS_MAX = 1_000;
+
+    private final TokenSettings settings;
+    private final Uuids ids;
+    private final @Nullable TokenIndex index;
+
+    public TokenControl(TokenSettings settings, RandomGenerator random) {
+        this.settings = settings;
+        this.ids = new Uuids(random);
+        TokenSecret secret = settings.secret();
+        this.index = secret == null ? null : new TokenIndex(secret);
+    }
+
+    /// The user for whom a token is asked for: the one who asks, if he names nobody.
+    ///
+    /// @return null when he names one without a type
+    public static @Nullable Principal owner(
+            CreateDelegationTokenRequest request, Principal requester) {
+        String name = request.ownerPrincipalName();
+        String type = request.ownerPrincipalType();
+        if (name == null || name.isEmpty()) {
+            return requester;
+        }
+        return type == null ? null : new Principal(type, name);
+    }
+
+    /// The answer to one who gets no token.
+    ///
+    /// @param version of the answer
+    public static CreateDelegationTokenResponse refused(
+            CreateDelegationTokenRequest request,
+            Principal requester,
+            short version,
+            ErrorCode error) {
+        return answer(request, requester, version)
+                .errorCode(error.code())
+                .issueTimestampMs(-1)
+                .expiryTimestampMs(-1)
+                .maxTimestampMs(-1);
+    }
+
+    private static CreateDelegationTokenResponse answer(
+            CreateDelegationTokenRequest request, Principal requester, short version) {
+        Principal owner = owner(request, requester);
+        var response = new CreateDelegationTokenResponse();
+        if (owner != null) {
+            response.principalType(owner.type()).principalName(owner.name());
+        }
+        return version < 3
+                ? response
+                : response.tokenRequesterPrincipalType(requester.type())
+                        .tokenRequesterPrincipalName(requester.name());
+    }
+
+    /// Makes a token. Whether the requester may have one for its owner was checked before.
+    public Decision<CreateDelegationTokenResponse> create(
+            ClusterView view,
+            ControllerContext from,
+            CreateDelegationTokenRequest request,
+            long nowMs) {
+        Principal requester = from.principal();
+        Principal owner = owner(request, requester);
+        var response = answer(request, requester, from.apiVersion());
+        if (owner == null
+                || request.renewers().stream()
+                        .anyMatch(renewer -> !renewer.principalType().equals(USER))) {
+            return Decision.answer(
+                    refused(
+                            request,
+                            requester,
+                            from.apiVersion(),
+                            ErrorCode.INVALID_PRINCIPAL_TYPE));
+        }
+        TokenSecret secret = settings.secret();
+        ErrorCode error = check(view);
+        if (secret == null || error != ErrorCode.NONE) {
+            return Decision.answer(response.errorCode(error.code()));
+        }
+        long lifetimeMs = atMost(request.maxLifetimeMs(), settings.maxLifetimeMs());
+        long maxMs = later(nowMs, lifetimeMs);
+        var token =
+                new DelegationToken(
+                        ids.next().toString(),
+                        owner.toString(),
+                        requester.toString(),
+                        request.renewers().stream()
+                                .map(renewer -> USER + ":" + renewer.principalName())
+                                .toList(),
+                        nowMs,
+                        maxMs,
+                        Math.min(maxMs, later(nowMs, settings.expiryTimeMs())));
+        return Decision.atomic(
+                List.of(record(token)),
+                response.tokenId(token.tokenId())
+                        .hmac(secret.hmac(token.tokenId()))
+                        .issueTimestampMs(nowMs)
+                        .expiryTimestampMs(token.expirationTimestampMs())
+                        .maxTimestampMs(maxMs));
+    }
+
+    /// Has a token last longer, or end sooner.
+    public Decision<RenewDelegationTokenResponse> renew(
+            ClusterView view,
+            ControllerContext from,
+            RenewDelegationTokenRequest request,
+            long nowMs) {
+        var response = new RenewDelegationTokenResponse();
+        ErrorCode error = check(view);
+        if (error != ErrorCode.NONE) {
+            return Decision.answer(response.errorCode(error.code()));
+        }
+        DelegationToken token = find(view, request.hmac());
+        if (token == null) {
+            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
+        }
+        if (token.isExpired(nowMs)) {
+            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
+        }
+        if (!token.isRenewedBy(from.principal())) {
+            return Decision.answer(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code()));
+        }
+        long periodMs = atMost(request.renewPeriodMs(), settings.expiryTimeMs());
+        long endMs = Math.min(token.maxTimestampMs(), later(nowMs, periodMs));
+        return Decision.atomic(
+                List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
+    }
+
+    /// Sets when a token ends; below 0 it ends at once, and is removed.
+    public Decision<ExpireDelegationTokenResponse> expire(
+            ClusterView view,
+            ControllerContext from,
+            ExpireDelegationTokenRequest request,
+            long nowMs) {
+        var response = new ExpireDelegationTokenResponse();
+        ErrorCode error = check(view);
+        if (error != ErrorCode.NONE) {
+            return Decision.answer(response.errorCode(error.code()));
+        }
+        DelegationToken token = find(view, request.hmac());
+        if (token == null) {
+            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
+        }
+        if (!token.isRenewedBy(from.principal())) {
+            return Decision.answer(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code()));
+        }
+        if (request.expiryTimePeriodMs() < 0) {
+            return Decision.atomic(List.of(removal(token)), response.expiryTimestampMs(nowMs));
+        }
+        if (token.isExpired(nowMs)) {
+            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
+        }
+        long endMs = Math.min(token.maxTimestampMs(), later(nowMs, request.expiryTimePeriodMs()));
+        return Decision.atomic(
+                List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
+    }
+
+    /// Removes tokens that have expired.
+    ///
+    /// @return whether there may be more
+    public Decision<Boolean> removeExpired(ClusterView view, long nowMs) {
+        var removals = new ArrayList<VersionedRecord>();
+        for (DelegationToken token : view.image().tokens().values()) {
+            if (removals.size() == REMOVALS_MAX) {
+                return Decision.of(removals, true);
+            }
+            if (token.isExpired(nowMs)) {
+                LOG.info("Delegation token {} of {} has expired", token.tokenId(), token.owner());
+                removals.add(removal(token));
+            }
+        }
+        if (index != null) {
+            index.follow(view.image());
+        }
+        return Decision.of(removals, false);
+    }
+
+    private @Nullable DelegationToken find(ClusterView view, byte[] hmac) {
+        return index == null ? null : index.find(view.image(), hmac);
+    }
+
+    /// Why there are no tokens in this cluster; [ErrorCode#NONE] when there are.
+    private ErrorCode check(ClusterView view) {
+        if (index == null) {
+            return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
+        }
+        return view.version().isDelegationTokenSupported()
+                ? ErrorCode.NONE
+                : ErrorCode.UNSUPPORTED_VERSION;
+    }
+
+    /// What was asked for, but no more than the node's setting, which also holds when nothing was.
+    private static long atMost(long askedMs, long settingMs) {
+        return askedMs > 0 ? Math.min(askedMs, settingMs) : settingMs;
+    }
+
+    private static long later(long nowMs, long durationMs) {
+        return nowMs > Long.MAX_VALUE - durationMs ? Long.MAX_VALUE : nowMs + durationMs;
+    }
+
+    private static VersionedRecord record(DelegationToken token) {
+        return VersionedRecord.of(token.toRecord(), 0);
+    }
+
+    private static VersionedRecord removal(DelegationToken token) {
+        return VersionedRecord.of(new RemoveDelegationTokenRecord().tokenId(token.tokenId()), 0);
+    }
+}

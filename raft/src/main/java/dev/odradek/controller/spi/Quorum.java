@@ -1,0 +1,97 @@
+package dev.odradek.controller.spi;
+
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.raft.driver.MetadataAppender;
+import dev.odradek.raft.driver.MetadataQuorum;
+import dev.odradek.raft.record.OffsetAndEpoch;
+import dev.odradek.raft.record.VersionedRecord;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// What the controller needs of the metadata quorum. Any thread.
+public interface Quorum extends MetadataAppender {
+    /// The offset that the next appended record gets.
+    long nextAppendOffset();
+
+    /// The finalized `kraft.version`.
+    short kraftVersion();
+
+    /// Finalizes a higher `kraft.version`, which the quorum keeps in records of its own.
+    ///
+    /// @param epoch in which the caller was told that this node leads
+    /// @param done told once, on any thread: [ApiError#NONE] when it is committed and
+    ///   [#kraftVersion()] says so
+    void upgradeKraftVersion(int epoch, short version, Consumer<ApiError> done);
+
+    /// The node ids of the voters.
+    Set<Integer> voterIds();
+
+    /// Writes a snapshot, as [MetadataQuorum#writeSnapshot] does.
+    void writeSnapshot(
+            OffsetAndEpoch id,
+            long lastContainedLogTimestampMs,
+            Iterable<List<VersionedRecord>> batches,
+            Consumer<Boolean> onDone);
+
+    /// Writes a snapshot of a committed image.
+    default void writeSnapshot(ClusterImage image, Consumer<Boolean> onDone) {
+        var last = image.provenance();
+        writeSnapshot(
+                new OffsetAndEpoch(last.offset() + 1, last.epoch()),
+                last.timestampMs(),
+                image.snapshotBatches(),
+                onDone);
+    }
+
+    /// The quorum that this node is part of.
+    static Quorum of(MetadataQuorum quorum) {
+        return new Quorum() {
+            @Override
+            public long nextAppendOffset() {
+                return quorum.nextAppendOffset();
+            }
+
+            @Override
+            public short kraftVersion() {
+                return quorum.kraftVersion();
+            }
+
+            @Override
+            public void upgradeKraftVersion(int epoch, short version, Consumer<ApiError> done) {
+                quorum.requests()
+                        .upgradeKraftVersion(
+                                epoch,
+                                version,
+                                false,
+                                upgrade ->
+                                        done.accept(
+                                                new ApiError(upgrade.error(), upgrade.message())));
+            }
+
+            @Override
+            public Set<Integer> voterIds() {
+                return Set.copyOf(quorum.voters().ids());
+            }
+
+            @Override
+            public void writeSnapshot(
+                    OffsetAndEpoch id,
+                    long lastContainedLogTimestampMs,
+                    Iterable<List<VersionedRecord>> batches,
+                    Consumer<Boolean> onDone) {
+                quorum.writeSnapshot(id, lastContainedLogTimestampMs, batches, onDone);
+            }
+
+            @Override
+            public long append(int epoch, List<VersionedRecord> records) {
+                return quorum.append(epoch, records);
+            }
+
+            @Override
+            public void resign(int epoch) {
+                quorum.resign(epoch);
+            }
+        };
+    }
+}

@@ -1,0 +1,158 @@
+package dev.odradek.controller.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.UpdateFeaturesRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Eligible leader replicas (KIP-966): whoever may be elected without asking has all that was
+/// acknowledged.
+class EligibleLeadersTest {
+    private final TestCluster cluster = TestCluster.fresh().brokers(1, 2, 3);
+
+    // Of the partition t-0: who leads it, and who follows.
+    private int leader;
+    private int first;
+    private int second;
+
+    /// One partition on all three brokers, two of which have to be in sync.
+    @BeforeEach
+    void createTopic() {
+        cluster.create("t", 1, 3);
+        setMinIsr(ConfigResource.Type.TOPIC, "t", 2);
+        leader = cluster.partition("t", 0).leader();
+        first = leader % 3 + 1;
+        second = 6 - leader - first;
+    }
+
+    private void setMinIsr(ConfigResource.Type type, String name, int minIsr) {
+        String value = Integer.toString(minIsr);
+        assertThat(cluster.alterConfig(type, name, "min.insync.replicas", 0, value)).isZero();
+    }
+
+    private void fence(int broker) {
+        cluster.beat(broker, q -> q.wantFence(true));
+    }
+
+    private void fenceFollowers() {
+        fence(first);
+        fence(second);
+    }
+
+    @Test
+    void theyStayWhenTheMinimumChangesWhileNobodyLeads() {
+        fenceFollowers();
+        fence(leader);
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        var eligible = cluster.partition("t", 0).elr();
+        assertThat(eligible).containsExactlyInAnyOrder(leader, second);
+
+        setMinIsr(ConfigResource.Type.TOPIC, "t", 1);
+        setMinIsr(ConfigResource.Type.BROKER, "", 2);
+
+        assertThat(cluster.partition("t", 0).elr()).isEqualTo(eligible);
+        cluster.beat(first, _ -> {});
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        cluster.beat(second, _ -> {});
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
+        // It commits alone from now on, so that the other one falls behind.
+        assertThat(cluster.partition("t", 0).elr()).isEmpty();
+    }
+
+    @Test
+    void theyGoWhereALowerMinimumLetsTheLeaderCommitWithoutThem() {
+        fenceFollowers();
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
+
+        setMinIsr(ConfigResource.Type.TOPIC, "t", 3);
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
+
+        setMinIsr(ConfigResource.Type.TOPIC, "t", 1);
+        assertThat(cluster.partition("t", 0).elr()).isEmpty();
+    }
+
+    @Test
+    void aLowerMinimumForTheWholeClusterTakesThemOnlyWhereItHolds() {
+        setMinIsr(ConfigResource.Type.BROKER, "", 2);
+        cluster.create("u", 2, 3);
+        fenceFollowers();
+        assertThat(cluster.partition("u", 0).elr()).hasSize(1);
+
+        setMinIsr(ConfigResource.Type.BROKER, "", 1);
+
+        assertThat(cluster.partition("u", 0).elr()).isEmpty();
+        assertThat(cluster.partition("u", 1).elr()).isEmpty();
+        assertThat(cluster.partition("t", 0).elr()).hasSize(1);
+    }
+
+    /// Its disk was replaced: it has the epoch of its last life, and begins with empty logs.
+    @Test
+    void oneWithoutTheDirectoryOfItsReplicaIsNotEligibleWhileAnotherIs() {
+        fenceFollowers();
+        long secondEpoch = cluster.broker(second).epoch();
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
+
+        cluster.restart(second, secondEpoch, new Uuid(3000, 3000));
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(leader);
+        assertThat(cluster.partition("t", 0).elr()).isEmpty();
+    }
+
+    /// Its files may come back in another directory.
+    @Test
+    void theLastOneStaysEligibleWithoutTheDirectoryOfItsReplica() {
+        fenceFollowers();
+        cluster.restart(second, -1);
+        fence(second);
+        fence(leader);
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(leader);
+
+        cluster.restart(leader, cluster.broker(leader).epoch(), new Uuid(3000, 3000));
+
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(leader);
+    }
+
+    @Test
+    void oneThatLostItsMemoryIsNotElectedWhileAnotherHasEverything() {
+        fenceFollowers();
+        fence(leader);
+        long secondEpoch = cluster.broker(second).epoch();
+
+        cluster.restart(leader, -1);
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
+
+        // Its process alone died: it says so by knowing its epoch.
+        cluster.restart(second, secondEpoch);
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
+    }
+
+    @Test
+    void theEndOfTheFeatureLeavesThemWhereNobodyLeads() {
+        fenceFollowers();
+        cluster.create("led", 1, 1);
+        fence(leader);
+        var request = new UpdateFeaturesRequest();
+        request.featureUpdates()
+                .add(
+                        new UpdateFeaturesRequest.FeatureUpdateKey()
+                                .feature("eligible.leader.replicas.version")
+                                .maxVersionLevel((short) 0)
+                                .upgradeType((byte) 2));
+        assertThat(cluster.ask(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
+
+        // Who returns first was not in sync.
+        cluster.beat(first, _ -> {});
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+        cluster.beat(second, _ -> {});
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
+        assertThat(cluster.partition("t", 0).isr()).containsExactly(second);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.odradek.controller.decision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.metadata.PartitionChangeRecord;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PartitionChangeTest {
+    private static final Uuid TOPIC = new Uuid(5, 6);
+    private static final Uuid DIRECTORY = new Uuid(7, 8);
+
+    /// Broker 1 is in sync, 4 is eligible, and 4 goes: were it still eligible, nobody could lead
+    /// once broker 1 was gone, not even the last known leader.
+    @Test
+    void whoIsNoReplicaAnyMoreIsNotEligible() {
+        var was =
+                new PartitionRegistration(
+                        List.of(1, 4),
+                        List.of(DIRECTORY, DIRECTORY),
+                        List.of(1),
+                        List.of(4),
+                        List.of(),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        3,
+                        7,
+                        List.of(4),
+                        List.of());
+
+        PartitionChangeRecord record = change(was);
+
+        assertThat(record.replicas()).containsExactly(1);
+        assertThat(record.eligibleLeaderReplicas()).isEmpty();
+    }
+
+    /// From 1, 2, 3 to 4, 5, 6, and on the way there to 1, 2, 4: as many replicas as before, so
+    /// that it is no matter that 2 is down.
+    @Test
+    void aReassignmentThatWasRedirectedWaitsForWhomItAddsAlone() {
+        var was =
+                new PartitionRegistration(
+                        List.of(1, 2, 4, 3, 5, 6),
+                        Collections.nCopies(6, DIRECTORY),
+                        List.of(1, 3, 4),
+                        List.of(3, 5, 6),
+                        List.of(4, 5, 6),
+                        1,
+                        LeaderRecoveryState.RECOVERED,
+                        3,
+                        7,
+                        List.of(),
+                        List.of());
+
+        PartitionChangeRecord record = change(was);
+
+        assertThat(record.replicas()).containsExactly(1, 2, 4);
+        assertThat(record.isr()).containsExactly(1, 4);
+    }
+
+    private static PartitionChangeRecord change(PartitionRegistration was) {
+        var rules =
+                new PartitionChange.Rules(
+                        MetadataVersion.LATEST_PRODUCTION, true, 2, _ -> true, _ -> DIRECTORY);
+        var change = new PartitionChange(TOPIC, 0, was, rules).record().orElseThrow();
+        return (PartitionChangeRecord) change.message();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.odradek.controller.partition;
+
+import static dev.odradek.controller.TestCluster.assigned;
+import static dev.odradek.controller.TestCluster.assignment;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.wire.ErrorCode;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Who may be in an ISR (KIP-841, KIP-903), and what follows from a change of it.
+class InSyncReplicasTest {
+    private final TestCluster cluster = TestCluster.fresh().brokers(1, 2, 3, 4);
+
+    @BeforeEach
+    void createTopicLedByBroker1() {
+        cluster.create(assigned("t", assignment(0, 1, 2, 3)));
+    }
+
+    /// The leader wants all replicas in the ISR.
+    private short expand() {
+        var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
+        return cluster.expand(topic.id(), 0, cluster.partition("t", 0))
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .errorCode();
+    }
+
+    @Test
+    void aFencedReplicaStaysOutUntilItIsBack() {
+        cluster.beat(3, q -> q.wantFence(true));
+
+        assertThat(expand()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA.code());
+        assertThat(cluster.partition("t", 0).isr()).containsExactly(1, 2);
+
+        cluster.beat(3, _ -> {});
+        assertThat(expand()).isZero();
+        assertThat(cluster.partition("t", 0).isr()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aReplicaThatIsLeavingStaysOut() {
+        cluster.beat(3, q -> q.wantShutDown(true));
+
+        assertThat(expand()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA.code());
+    }
+
+    @Test
+    void aReplicaThatHasRestartedSinceItWasInSyncStaysOut() {
+        long before = cluster.broker(3).epoch();
+        cluster.restart(3, -1);
+        long now = cluster.epochs.getOrDefault(3, -1L);
+        cluster.epochs.put(3, before);
+
+        assertThat(expand()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA.code());
+
+        cluster.epochs.put(3, now);
+        assertThat(expand()).isZero();
+    }
+
+    @Test
+    void theOldLeaderIsToldWhenItsAnswerEndsAReassignmentThatTakesItAway() {
+        cluster.reassign("t", List.of(4, 2, 3));
+        assertThat(cluster.partition("t", 0).replicas()).containsExactly(4, 2, 3, 1);
+
+        assertThat(expand()).isEqualTo(ErrorCode.NEW_LEADER_ELECTED.code());
+
+        var moved = cluster.partition("t", 0);
+        assertThat(moved.replicas()).containsExactly(4, 2, 3);
+        assertThat(moved.isr()).containsExactlyInAnyOrder(4, 2, 3);
+        assertThat(moved.leader()).isEqualTo(4);
+        assertThat(moved.isReassigning()).isFalse();
+    }
+}

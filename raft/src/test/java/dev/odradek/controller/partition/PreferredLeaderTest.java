@@ -1,0 +1,87 @@
+package dev.odradek.controller.partition;
+
+import static dev.odradek.controller.TestCluster.LEADER_IMBALANCE_CHECK_MS;
+import static dev.odradek.controller.TestCluster.assigned;
+import static dev.odradek.controller.TestCluster.assignment;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableReplicaAssignment;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Leadership goes back to the first of the replicas: with `auto.leader.rebalance.enable` by
+/// itself, and whenever somebody asks.
+class PreferredLeaderTest {
+    private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
+
+    /// Broker 1, which all partitions prefer, was away, and is in sync again where it is `back`.
+    private static void lead2(TestCluster cluster, int partitions, int back) {
+        var assignments =
+                IntStream.range(0, partitions)
+                        .mapToObj(id -> assignment(id, 1, 2))
+                        .toArray(CreatableReplicaAssignment[]::new);
+        var topicId = cluster.create(assigned("t", assignments)).topicId();
+        cluster.beat(1, q -> q.wantFence(true));
+        cluster.beat(1, _ -> {});
+        for (int id = 0; id < back; id++) {
+            cluster.expand(topicId, id, cluster.partition("t", id));
+        }
+        assertThat(ledBy(cluster, 2)).isEqualTo(partitions);
+    }
+
+    private static long ledBy(TestCluster cluster, int broker) {
+        var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
+        return topic.partitions().values().stream().filter(p -> p.leader() == broker).count();
+    }
+
+    @Test
+    void itLeadsAgainAtTheNextCheckWhereItIsInSync() {
+        lead2(cluster, 2, 1);
+        int epoch = cluster.partition("t", 0).leaderEpoch();
+
+        cluster.advanceWith(LEADER_IMBALANCE_CHECK_MS - 1, 1, 2);
+        assertThat(ledBy(cluster, 2)).isEqualTo(2);
+        cluster.advanceWith(1, 1, 2);
+
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
+        assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
+        assertThat(cluster.partition("t", 0).leaderEpoch()).isEqualTo(epoch + 1);
+        assertThat(cluster.partition("t", 1).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void oneCheckIsEnoughForMoreThanItMovesInOneGo() {
+        int partitions = PartitionControl.ELECTIONS_MAX + 1;
+        lead2(cluster, partitions, partitions);
+
+        cluster.advanceWith(LEADER_IMBALANCE_CHECK_MS, 1, 2);
+
+        assertThat(ledBy(cluster, 1)).isEqualTo(partitions);
+    }
+
+    @Test
+    void itDoesNotLeadAgainByItselfWhereThatIsDisabled() {
+        var disabled = TestCluster.withoutLeaderRebalance().brokers(1, 2);
+        lead2(disabled, 1, 1);
+
+        disabled.advanceWith(3 * LEADER_IMBALANCE_CHECK_MS, 1, 2);
+
+        assertThat(ledBy(disabled, 2)).isEqualTo(1);
+    }
+
+    @Test
+    void itLeadsAgainAtOnceWhenAskedToWhereItIsInSync() {
+        lead2(cluster, 2, 1);
+
+        assertThat(cluster.elect(0, "t", 0)).isZero();
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
+        assertThat(cluster.elect(0, "t", 0)).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED.code());
+        assertThat(cluster.elect(0, "t", 1))
+                .isEqualTo(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE.code());
+        assertThat(cluster.elect(0, "t", 7)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+        assertThat(cluster.partition("t", 1).leader()).isEqualTo(2);
+    }
+}

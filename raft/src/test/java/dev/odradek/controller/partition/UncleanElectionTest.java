@@ -1,0 +1,103 @@
+package dev.odradek.controller.partition;
+
+import static dev.odradek.controller.TestCluster.UNCLEAN_ELECTION_CHECK_MS;
+import static dev.odradek.controller.TestCluster.assigned;
+import static dev.odradek.controller.TestCluster.assignment;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A replica that may lack acknowledged records leads only where somebody allowed it.
+class UncleanElectionTest {
+    private static final String ENABLE = "unclean.leader.election.enable";
+
+    private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
+    private Uuid topicId = Uuid.ZERO;
+
+    /// Broker 1 was the last one in sync, and both are away.
+    @BeforeEach
+    void loseTheLeader() {
+        topicId = cluster.create(assigned("t", assignment(0, 1, 2))).topicId();
+        cluster.beat(2, q -> q.wantFence(true));
+        cluster.beat(1, q -> q.wantFence(true));
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+    }
+
+    private void enable(ConfigResource.Type type, String name, boolean value) {
+        assertThat(cluster.alterConfig(type, name, ENABLE, 0, Boolean.toString(value))).isZero();
+    }
+
+    private void assertLedUncleanlyBy2() {
+        var partition = cluster.partition("t", 0);
+        assertThat(partition.leader()).isEqualTo(2);
+        assertThat(partition.isr()).containsExactly(2);
+        assertThat(partition.leaderRecoveryState()).isEqualTo(LeaderRecoveryState.RECOVERING);
+    }
+
+    @Test
+    void nobodyLeadsWhileItIsNotAllowed() {
+        enable(ConfigResource.Type.BROKER, "", true);
+        enable(ConfigResource.Type.TOPIC, "t", false);
+
+        cluster.advanceWith(2 * UNCLEAN_ELECTION_CHECK_MS, 2);
+        assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
+
+        cluster.beat(1, _ -> {});
+        assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
+        assertThat(cluster.partition("t", 0).leaderRecoveryState())
+                .isEqualTo(LeaderRecoveryState.RECOVERED);
+    }
+
+    @Test
+    void whoComesBackLeadsAtOnceWhereTheClusterAllowsIt() {
+        enable(ConfigResource.Type.BROKER, "", true);
+
+        cluster.beat(2, _ -> {});
+
+        assertLedUncleanlyBy2();
+    }
+
+    @Test
+    void whoIsThereLeadsAtTheNextCheckAfterTheTopicAllowsIt() {
+        cluster.beat(2, _ -> {});
+        enable(ConfigResource.Type.TOPIC, "t", true);
+
+        cluster.advanceWith(UNCLEAN_ELECTION_CHECK_MS, 2);
+
+        assertLedUncleanlyBy2();
+    }
+
+    @Test
+    void whoIsThereLeadsAtOnceWhenAskedTo() {
+        assertThat(cluster.elect(1, "t", 0))
+                .isEqualTo(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE.code());
+        cluster.beat(2, _ -> {});
+        assertThat(cluster.elect(0, "t", 0))
+                .isEqualTo(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE.code());
+
+        assertThat(cluster.elect(1, "t", 0)).isZero();
+
+        assertLedUncleanlyBy2();
+        assertThat(cluster.elect(1, "t", 0)).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED.code());
+    }
+
+    @Test
+    void itIsRecoveredWhenItsLeaderSaysSo() {
+        cluster.beat(2, _ -> {});
+        cluster.elect(1, "t", 0);
+        cluster.beat(1, _ -> {});
+        assertLedUncleanlyBy2();
+
+        cluster.expand(topicId, 0, cluster.partition("t", 0));
+
+        assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
+        assertThat(cluster.partition("t", 0).leaderRecoveryState())
+                .isEqualTo(LeaderRecoveryState.RECOVERED);
+    }
+}

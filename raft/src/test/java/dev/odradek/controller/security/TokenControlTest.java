@@ -1,0 +1,263 @@
+package dev.odradek.controller.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.controller.TestCluster;
+import dev.odradek.controller.decision.ClusterHistory;
+import dev.odradek.controller.decision.ClusterView;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.controller.spi.TokenSettings;
+import dev.odradek.metadata.DelegationToken;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.TokenSecret;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.Principal;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateDelegationTokenRequest;
+import dev.odradek.wire.message.CreateDelegationTokenRequest.CreatableRenewers;
+import dev.odradek.wire.message.CreateDelegationTokenResponse;
+import dev.odradek.wire.message.ExpireDelegationTokenRequest;
+import dev.odradek.wire.message.ExpireDelegationTokenResponse;
+import dev.odradek.wire.message.RenewDelegationTokenRequest;
+import dev.odradek.wire.message.RenewDelegationTokenResponse;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class TokenControlTest {
+    private static final long LIFETIME_MS = TestCluster.TOKENS.maxLifetimeMs();
+    private static final long EXPIRY_MS = TestCluster.TOKENS.expiryTimeMs();
+    private static final Principal ANN = new Principal("User", "ann");
+    private static final Principal BEN = new Principal("User", "ben");
+    private static final Principal CAT = new Principal("User", "cat");
+
+    private final TestCluster cluster = TestCluster.fresh();
+
+    private <Q extends Message, R extends Message> R ask(
+            Principal who, Api<Q, R> api, int version, Q request) {
+        var answer = new AtomicReference<@Nullable R>();
+        cluster.controller.submit(
+                api,
+                new ControllerContext((short) version, who, "", true, false),
+                request,
+                answer::set);
+        cluster.settle();
+        return Objects.requireNonNull(answer.get());
+    }
+
+    private CreateDelegationTokenResponse create(
+            Principal who, CreateDelegationTokenRequest request) {
+        return ask(who, Apis.CREATE_DELEGATION_TOKEN, 3, request);
+    }
+
+    /// A token of Ann's that Ben may renew.
+    private CreateDelegationTokenResponse create(long lifetimeMs) {
+        var request = new CreateDelegationTokenRequest().maxLifetimeMs(lifetimeMs);
+        request.renewers().add(new CreatableRenewers().principalType("User").principalName("ben"));
+        return create(ANN, request);
+    }
+
+    private RenewDelegationTokenResponse renew(Principal who, byte[] hmac, long periodMs) {
+        return ask(
+                who,
+                Apis.RENEW_DELEGATION_TOKEN,
+                2,
+                new RenewDelegationTokenRequest().hmac(hmac).renewPeriodMs(periodMs));
+    }
+
+    private ExpireDelegationTokenResponse expire(Principal who, byte[] hmac, long periodMs) {
+        return ask(
+                who,
+                Apis.EXPIRE_DELEGATION_TOKEN,
+                2,
+                new ExpireDelegationTokenRequest().hmac(hmac).expiryTimePeriodMs(periodMs));
+    }
+
+    private DelegationToken token(CreateDelegationTokenResponse made) {
+        return Objects.requireNonNull(cluster.image().tokens().get(made.tokenId()));
+    }
+
+    @Test
+    void aTokenLastsAsLongAsAskedButNoLongerThanTheSettingsSay() {
+        long now = cluster.clock.wallMs();
+
+        CreateDelegationTokenResponse usual = create(-1);
+        CreateDelegationTokenResponse shorter = create(400);
+        CreateDelegationTokenResponse longer = create(Long.MAX_VALUE);
+
+        assertThat(usual.errorCode()).isZero();
+        assertThat(usual.issueTimestampMs()).isEqualTo(now);
+        assertThat(usual.expiryTimestampMs()).isEqualTo(now + EXPIRY_MS);
+        assertThat(usual.maxTimestampMs()).isEqualTo(now + LIFETIME_MS);
+        assertThat(shorter.expiryTimestampMs()).isEqualTo(now + 400);
+        assertThat(shorter.maxTimestampMs()).isEqualTo(now + 400);
+        assertThat(longer.maxTimestampMs()).isEqualTo(now + LIFETIME_MS);
+        assertThat(token(usual))
+                .isEqualTo(
+                        new DelegationToken(
+                                usual.tokenId(),
+                                "User:ann",
+                                "User:ann",
+                                List.of("User:ben"),
+                                now,
+                                now + LIFETIME_MS,
+                                now + EXPIRY_MS));
+    }
+
+    /// Made with `openssl dgst -sha512 -hmac secret`.
+    @Test
+    void theHmacIsThatOfKafka() {
+        assertThat(
+                        HexFormat.of()
+                                .formatHex(
+                                        Objects.requireNonNull(TokenSecret.of("secret"))
+                                                .hmac("MRdOpAUpSsuVWPgpWHuZYw")))
+                .isEqualTo(
+                        "1e01f4c13a9658a0c38be0df520af5f61f6c46d0c0af3ce3f424e21690941138"
+                                + "edd849b69e32711d5b5fe08adb5389a1b9e68a2bc16e1d01f389e453c97b45f0");
+        CreateDelegationTokenResponse made = create(-1);
+        assertThat(made.hmac())
+                .isEqualTo(
+                        Objects.requireNonNull(TestCluster.TOKENS.secret()).hmac(made.tokenId()));
+    }
+
+    @Test
+    void aTokenMayBeMadeForSomebodyElse() {
+        var request =
+                new CreateDelegationTokenRequest()
+                        .ownerPrincipalType("User")
+                        .ownerPrincipalName("cat");
+
+        CreateDelegationTokenResponse made = create(ANN, request);
+
+        assertThat(made.principalName()).isEqualTo("cat");
+        assertThat(made.tokenRequesterPrincipalName()).isEqualTo("ann");
+        assertThat(token(made).owner()).isEqualTo("User:cat");
+        assertThat(token(made).requester()).isEqualTo("User:ann");
+        assertThat(renew(CAT, made.hmac(), -1).errorCode()).isZero();
+        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
+    }
+
+    @Test
+    void onlyUsersRenewAndOwn() {
+        var group = new CreateDelegationTokenRequest();
+        group.renewers().add(new CreatableRenewers().principalType("Group").principalName("ops"));
+        var untyped = new CreateDelegationTokenRequest().ownerPrincipalName("cat");
+
+        for (var request : List.of(group, untyped.ownerPrincipalType(null))) {
+            CreateDelegationTokenResponse refused = create(ANN, request);
+            assertThat(refused.errorCode()).isEqualTo(ErrorCode.INVALID_PRINCIPAL_TYPE.code());
+            assertThat(refused.hmac()).isEmpty();
+        }
+        assertThat(cluster.image().tokens()).isEmpty();
+    }
+
+    @Test
+    void ownersAndRenewersRenewAndNeverPastTheLastMoment() {
+        CreateDelegationTokenResponse made = create(-1);
+        cluster.advance(500);
+        long now = cluster.clock.wallMs();
+
+        assertThat(renew(BEN, made.hmac(), -1).expiryTimestampMs()).isEqualTo(now + EXPIRY_MS);
+        assertThat(renew(ANN, made.hmac(), 700).expiryTimestampMs()).isEqualTo(now + 700);
+        assertThat(token(made).expirationTimestampMs()).isEqualTo(now + 700);
+        assertThat(renew(CAT, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
+        for (int i = 0; i < 8; i++) {
+            cluster.advance(600);
+            assertThat(renew(ANN, made.hmac(), -1).errorCode()).isZero();
+        }
+        cluster.advance(900);
+        assertThat(renew(ANN, made.hmac(), -1).expiryTimestampMs())
+                .isEqualTo(made.maxTimestampMs());
+    }
+
+    @Test
+    void aTokenEndsWhenItIsTold() {
+        CreateDelegationTokenResponse made = create(-1);
+        long now = cluster.clock.wallMs();
+
+        assertThat(expire(BEN, made.hmac(), 3_000).expiryTimestampMs()).isEqualTo(now + 3_000);
+        assertThat(expire(ANN, made.hmac(), Long.MAX_VALUE).expiryTimestampMs())
+                .isEqualTo(made.maxTimestampMs());
+        assertThat(expire(CAT, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
+        assertThat(expire(ANN, made.hmac(), -1).expiryTimestampMs()).isEqualTo(now);
+
+        assertThat(cluster.image().tokens()).isEmpty();
+        assertThat(expire(ANN, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
+        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
+    }
+
+    @Test
+    void anExpiredTokenCannotBeRenewedAndIsRemovedInTime() {
+        CreateDelegationTokenResponse made = create(-1);
+        cluster.advance(EXPIRY_MS);
+        assertThat(renew(ANN, made.hmac(), -1).errorCode()).isZero();
+        cluster.advance(EXPIRY_MS + 1);
+
+        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_EXPIRED.code());
+        assertThat(expire(ANN, made.hmac(), 100).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_EXPIRED.code());
+        assertThat(cluster.image().tokens()).hasSize(1);
+
+        cluster.advance(TestCluster.TOKENS.expiryCheckMs());
+        assertThat(cluster.image().tokens()).isEmpty();
+    }
+
+    @Test
+    void anotherControllerKnowsTheTokens() {
+        CreateDelegationTokenResponse first = create(-1);
+        CreateDelegationTokenResponse second = create(-1);
+        cluster.loseLeadership(2);
+        cluster.lead(3);
+        expire(ANN, first.hmac(), -1);
+
+        assertThat(renew(ANN, second.hmac(), -1).errorCode()).isZero();
+        assertThat(renew(ANN, first.hmac(), -1).errorCode())
+                .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
+    }
+
+    @Test
+    void anOldClusterHasNoTokens() {
+        var old = TestCluster.at(MetadataVersion.V3_6_IV1);
+
+        assertThat(
+                        old.ask(Apis.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequest())
+                                .errorCode())
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
+        assertThat(
+                        old.ask(Apis.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenRequest())
+                                .errorCode())
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
+        assertThat(old.image().tokens()).isEmpty();
+    }
+
+    @Test
+    void thereAreNoTokensWithoutASecret() {
+        var control =
+                new TokenControl(
+                        new TokenSettings(TokenSecret.of(""), 1, 1, 1), new SplittableRandom(1));
+        var view = new ClusterView(new ClusterHistory().newest(), cluster.configs);
+        var from = new ControllerContext((short) 1, ANN, "", true, false);
+        short disabled = ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED.code();
+
+        assertThat(control.create(view, from, new CreateDelegationTokenRequest(), 1).response())
+                .returns(disabled, CreateDelegationTokenResponse::errorCode)
+                .returns("", CreateDelegationTokenResponse::tokenRequesterPrincipalName);
+        assertThat(control.renew(view, from, new RenewDelegationTokenRequest(), 1).response())
+                .returns(disabled, RenewDelegationTokenResponse::errorCode);
+        assertThat(control.expire(view, from, new ExpireDelegationTokenRequest(), 1).response())
+                .returns(disabled, ExpireDelegationTokenResponse::errorCode);
+    }
+}
