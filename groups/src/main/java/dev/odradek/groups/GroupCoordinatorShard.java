@@ -6,11 +6,11 @@ import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.classic.ClassicProtocol;
 import dev.odradek.groups.classic.ClassicTimer;
 import dev.odradek.groups.consumer.ConsumerGroups;
-import dev.odradek.groups.consumer.ConsumerTimer;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.MemberTimer;
 import dev.odradek.groups.offsets.GroupOffsets;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -20,11 +20,10 @@ import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.groups.shard.UndoLog;
 import dev.odradek.groups.share.ShareGroups;
-import dev.odradek.groups.share.ShareTimer;
 import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.groups.streams.InitialDelayTimer;
 import dev.odradek.groups.streams.InternalTopics;
 import dev.odradek.groups.streams.StreamsGroups;
-import dev.odradek.groups.streams.StreamsTimer;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -180,11 +179,19 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     public void onTimer(TimerKey key, CoordinatorResult result) {
         switch (key) {
             case ClassicTimer timer -> classic.onTimer(timer, result);
-            case ConsumerTimer timer -> consumer.onTimer(timer, result);
-            case ShareTimer timer -> share.onTimer(timer, result);
-            case StreamsTimer timer -> streams.onTimer(timer, result);
+            case MemberTimer timer -> onMemberTimer(timer, result);
+            case InitialDelayTimer timer -> streams.onTimer(timer, result);
             case GroupOffsets.ExpiryTimer _ -> offsets.onExpiry(result);
             default -> Invariant.check(false, "no rule for timer %s", key);
+        }
+    }
+
+    private void onMemberTimer(MemberTimer timer, CoordinatorResult result) {
+        switch (timer.type()) {
+            case CONSUMER -> consumer.onTimer(timer, result);
+            case SHARE -> share.onTimer(timer, result);
+            case STREAMS -> streams.onTimer(timer, result);
+            case CLASSIC -> Invariant.check(false, "no rule for timer %s", timer);
         }
     }
 

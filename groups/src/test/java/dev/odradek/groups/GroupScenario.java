@@ -7,6 +7,7 @@ import dev.odradek.groups.consumer.ConsumerGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.directory.GroupEvent;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
@@ -112,8 +113,7 @@ public final class GroupScenario {
     public static final int SHARE_RETRY_MS = 30_000;
 
     /// Of consumer groups and share groups.
-    public static final ConsumerGroupSettings.Times CONSUMER_TIMES =
-            new ConsumerGroupSettings.Times(45_000, 5_000, 0);
+    public static final HeartbeatTimes CONSUMER_TIMES = new HeartbeatTimes(45_000, 5_000, 0);
 
     /// Of streams groups.
     public static final StreamsSettings.OfGroup STREAMS =

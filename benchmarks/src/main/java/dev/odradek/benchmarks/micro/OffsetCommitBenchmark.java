@@ -9,6 +9,7 @@ import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorTimer;
@@ -52,8 +53,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
     private static final Uuid TOPIC = new Uuid(0x1234_5678_9abc_def0L, 42);
     private static final long RETENTION_MS = 7L * 24 * 60 * 60 * 1000;
 
-    private static final ConsumerGroupSettings.Times TIMES =
-            new ConsumerGroupSettings.Times(45_000, 5_000, 1_000);
+    private static final HeartbeatTimes TIMES = new HeartbeatTimes(45_000, 5_000, 1_000);
 
     @Param({"1", "10"})
     public int partitions;

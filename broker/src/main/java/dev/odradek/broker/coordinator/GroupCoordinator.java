@@ -23,6 +23,7 @@ import dev.odradek.groups.classic.ClassicGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroupSettings;
 import dev.odradek.groups.consumer.ConsumerGroups;
 import dev.odradek.groups.consumer.MigrationPolicy;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.share.ShareSettings;
@@ -146,8 +147,8 @@ public final class GroupCoordinator {
                 groupId -> times(cluster.shareConfigOf().apply(groupId)));
     }
 
-    private static ConsumerGroupSettings.Times times(ConsumerGroupConfig config) {
-        return new ConsumerGroupSettings.Times(
+    private static HeartbeatTimes times(ConsumerGroupConfig config) {
+        return new HeartbeatTimes(
                 config.sessionTimeoutMs(),
                 config.heartbeatIntervalMs(),
                 config.assignmentIntervalMs());

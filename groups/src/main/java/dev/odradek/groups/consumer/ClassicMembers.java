@@ -2,6 +2,9 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.classic.AssignmentProtocol;
 import dev.odradek.groups.classic.ClassicGroup;
+import dev.odradek.groups.heartbeat.GroupEpochs;
+import dev.odradek.groups.heartbeat.MemberTimer;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -160,7 +163,7 @@ public final class ClassicMembers {
         List<ConsumerMember> all = List.copyOf(group.members());
         if (holder != null && !holder.speaksClassic() && migration.isDowngradeDue(all)) {
             // The last member of the new protocol was replaced by this one.
-            ConsumerGroup.Epochs epochs = group.epochs();
+            GroupEpochs epochs = group.epochs();
             ConsumerMember member = member(group, memberId);
             if (epochs.assignment() >= epochs.group()) {
                 member = members.reconcile(group, member, subscriptionChanged, owned, view, result);
@@ -177,11 +180,13 @@ public final class ClassicMembers {
         ConsumerMember joined =
                 members.reconcile(
                         group, member(group, memberId), subscriptionChanged, owned, view, result);
-        String groupId = group.groupId();
         group.toldToJoin().remove(memberId);
-        result.cancel(new ConsumerTimer.Join(groupId, memberId));
-        Timers.awaitHeartbeat(group, joined, settings, result);
-        result.schedule(new ConsumerTimer.Sync(groupId, memberId), profile.rebalanceTimeoutMs());
+        result.cancel(MemberTimer.of(MemberTimer.Kind.JOIN, group, memberId));
+        MemberTimers.awaitHeartbeat(
+                group, joined.memberId(), settings.sessionTimeoutMs(group, joined), result);
+        result.schedule(
+                MemberTimer.of(MemberTimer.Kind.SYNC, group, memberId),
+                profile.rebalanceTimeoutMs());
         return joined;
     }
 
@@ -238,8 +243,9 @@ public final class ClassicMembers {
                     new SyncGroupResponse().errorCode(ErrorCode.REBALANCE_IN_PROGRESS.code()));
             return;
         }
-        result.cancel(new ConsumerTimer.Sync(group.groupId(), member.memberId()));
-        Timers.awaitHeartbeat(group, member, settings, result);
+        result.cancel(MemberTimer.of(MemberTimer.Kind.SYNC, group, member.memberId()));
+        MemberTimers.awaitHeartbeat(
+                group, member.memberId(), settings.sessionTimeoutMs(group, member), result);
         result.complete(
                 future,
                 new SyncGroupResponse()
@@ -264,7 +270,8 @@ public final class ClassicMembers {
         ErrorCode error = check(group, q.memberId(), q.groupInstanceId(), q.generationId());
         ConsumerMember member = group.member(q.memberId());
         if (error == ErrorCode.NONE && member != null) {
-            Timers.awaitHeartbeat(group, member, settings, result);
+            MemberTimers.awaitHeartbeat(
+                    group, member.memberId(), settings.sessionTimeoutMs(group, member), result);
             members.assignForClassicMembers(group, result);
             if (mustJoin(group, member)) {
                 awaitJoin(group, member, result);
@@ -306,7 +313,7 @@ public final class ClassicMembers {
             ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
         if (group.toldToJoin().add(member.memberId())) {
             result.schedule(
-                    new ConsumerTimer.Join(group.groupId(), member.memberId()),
+                    MemberTimer.of(MemberTimer.Kind.JOIN, group, member.memberId()),
                     member.profile().rebalanceTimeoutMs());
         }
     }

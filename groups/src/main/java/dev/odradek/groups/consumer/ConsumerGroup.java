@@ -3,9 +3,12 @@ package dev.odradek.groups.consumer;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.directory.ClaimedMember;
-import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.directory.RetentionStart;
+import dev.odradek.groups.heartbeat.GroupEpochs;
+import dev.odradek.groups.heartbeat.HeartbeatGroup;
+import dev.odradek.groups.heartbeat.MemberTimers;
+import dev.odradek.groups.heartbeat.OffsetChecks;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
@@ -25,27 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source of the answers: Kafka 4.3.1 ConsumerGroup.
 @OwnedBy("coordinator queue")
-public final class ConsumerGroup implements Group {
-    /// How far the group is.
-    ///
-    /// @param group rises with everything that asks for a new target assignment
-    /// @param metadataHash of the topics that members read, when `group` rose last
-    /// @param assignment the group epoch that the target assignment is for; -1 when that was
-    ///   deleted
-    /// @param assignedAtMs wall time of the target assignment; 0 when there was none
-    public record Epochs(int group, long metadataHash, int assignment, long assignedAtMs) {
-        public static final Epochs INITIAL = new Epochs(1, 0, 1, 0);
-
-        public Epochs ofGroup(int newGroup, long newMetadataHash) {
-            return new Epochs(newGroup, newMetadataHash, assignment, assignedAtMs);
-        }
-
-        public Epochs ofAssignment(int newAssignment, long nowMs) {
-            return new Epochs(group, metadataHash, newAssignment, nowMs);
-        }
-    }
-
-    private static final int EPOCHS_SINCE_COMMIT_VERSION = 9;
+public final class ConsumerGroup extends HeartbeatGroup {
 
     private final String groupId;
     private final RestingMembers resting;
@@ -62,15 +45,10 @@ public final class ConsumerGroup implements Group {
     /// The epoch of the member that has a partition, be it to read or to give it up.
     private final UndoMap<TopicPartitionId, Integer> owners;
 
-    private final UndoValue<Epochs> epochs;
+    private final UndoValue<GroupEpochs> epochs;
 
     /// Kafka before 4.1 left a record that is of no use any more.
     private final UndoValue<Boolean> hasPartitionMetadata;
-
-    /// The metadata that [Epochs#metadataHash] was compared with last, and its hash then.
-    private long checkedVersion = -1;
-
-    private long checkedHash;
 
     /// Members of the classic protocol that were told to join again and have not done so.
     private final Set<String> toldToJoin = new HashSet<>();
@@ -91,7 +69,7 @@ public final class ConsumerGroup implements Group {
         membersByRegex = new UndoMap<>(undo);
         membersByTopic = new UndoMap<>(undo);
         owners = new UndoMap<>(undo);
-        epochs = new UndoValue<>(undo, Epochs.INITIAL);
+        epochs = new UndoValue<>(undo, GroupEpochs.INITIAL);
         hasPartitionMetadata = new UndoValue<>(undo, false);
     }
 
@@ -202,11 +180,11 @@ public final class ConsumerGroup implements Group {
 
     // Epochs and assignments.
 
-    Epochs epochs() {
+    GroupEpochs epochs() {
         return epochs.get();
     }
 
-    void epochs(Epochs newEpochs) {
+    void epochs(GroupEpochs newEpochs) {
         resting.wake(groupId);
         epochs.set(newEpochs);
     }
@@ -307,14 +285,9 @@ public final class ConsumerGroup implements Group {
         searchesAgainAtMs = value;
     }
 
-    /// Whether the group epoch is known to fit to this version of the topics.
-    boolean isChecked(long version) {
-        return checkedVersion == version && checkedHash == epochs().metadataHash();
-    }
-
-    void checked(long version, long metadataHash) {
-        checkedVersion = version;
-        checkedHash = metadataHash;
+    @Override
+    protected long metadataHash() {
+        return epochs().metadataHash();
     }
 
     // As any group.
@@ -339,7 +312,7 @@ public final class ConsumerGroup implements Group {
         if (members.isEmpty()) {
             return "Empty";
         }
-        Epochs now = epochs();
+        GroupEpochs now = epochs();
         if (now.group() > now.assignment()) {
             return "Assigning";
         }
@@ -363,20 +336,7 @@ public final class ConsumerGroup implements Group {
 
     @Override
     public ErrorCode checkCommit(ClaimedMember who) {
-        boolean isNobody = who.generationOrEpoch() < 0 && isEmpty();
-        if (isNobody || (who.inTransaction() && !who.claimsMembership())) {
-            return ErrorCode.NONE;
-        }
-        ConsumerMember member = member(who.memberId());
-        if (member == null) {
-            return ErrorCode.UNKNOWN_MEMBER_ID;
-        }
-        if (!who.inTransaction()
-                && !member.speaksClassic()
-                && who.apiVersion() < EPOCHS_SINCE_COMMIT_VERSION) {
-            return ErrorCode.UNSUPPORTED_VERSION;
-        }
-        return who.generationOrEpoch() > member.epoch() ? stale(member) : ErrorCode.NONE;
+        return OffsetChecks.checkCommit(this, who, member(who.memberId()));
     }
 
     /// A member that has not heard of its newest epoch may commit for what it has had since.
@@ -389,33 +349,17 @@ public final class ConsumerGroup implements Group {
         var id = new TopicPartitionId(topicId, partition);
         CurrentAssignment current = member.current();
         Integer since = current.assigned().getOrDefault(id, current.revoking().get(id));
-        return since == null || who.generationOrEpoch() < since ? stale(member) : ErrorCode.NONE;
+        return OffsetChecks.checkOldEpoch(who, member, since);
     }
 
     @Override
     public ErrorCode checkFetch(ClaimedMember who) {
-        if (who.memberId() == null && who.generationOrEpoch() < 0) {
-            return ErrorCode.NONE;
-        }
-        ConsumerMember member = member(who.memberId());
-        if (member == null) {
-            return ErrorCode.UNKNOWN_MEMBER_ID;
-        }
-        return who.generationOrEpoch() == member.epoch() ? ErrorCode.NONE : stale(member);
-    }
-
-    private static ErrorCode stale(ConsumerMember member) {
-        return member.speaksClassic() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
+        return OffsetChecks.checkFetch(who, member(who.memberId()));
     }
 
     @Override
     public ErrorCode checkOffsetDelete() {
         return ErrorCode.NONE;
-    }
-
-    @Override
-    public ErrorCode checkDelete() {
-        return isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     }
 
     @Override
@@ -443,7 +387,7 @@ public final class ConsumerGroup implements Group {
 
     @Override
     public void onDelete(CoordinatorResult result) {
-        members().forEach(member -> Timers.cancel(groupId, member.memberId(), result));
+        members().forEach(member -> MemberTimers.cancel(this, member.memberId(), result));
     }
 
     @Override

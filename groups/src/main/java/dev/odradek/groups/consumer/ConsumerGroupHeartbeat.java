@@ -5,7 +5,10 @@ import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.classic.Membership;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberEpochs;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// GroupMetadataManager.consumerGroupHeartbeat.
 public final class ConsumerGroupHeartbeat {
     private static final int CLIENT_NAMES_MEMBER_SINCE = 1;
-    private static final int JOINING = 0;
+
     private static final int UNCHANGED = -1;
 
     private final GroupDirectory directory;
@@ -64,19 +67,19 @@ public final class ConsumerGroupHeartbeat {
 
     /// Finds what is wrong with a request whoever coordinates it.
     ///
-    /// @return the refusal; null when the coordinator may decide
+    /// @return the rejection; null when the coordinator may decide
     public static @Nullable ConsumerGroupHeartbeatResponse checkRequest(
             ConsumerGroupHeartbeatRequest request, int apiVersion, List<Assignor> assignors) {
         String fault = fault(request, apiVersion);
         if (fault != null) {
-            return refused(new Refusal(ErrorCode.INVALID_REQUEST, fault));
+            return rejected(new HeartbeatError(ErrorCode.INVALID_REQUEST, fault));
         }
         String wanted = request.serverAssignor();
         if (wanted == null || assignors.stream().anyMatch(each -> each.name().equals(wanted))) {
             return null;
         }
-        return refused(
-                new Refusal(
+        return rejected(
+                new HeartbeatError(
                         ErrorCode.UNSUPPORTED_ASSIGNOR,
                         "ServerAssignor "
                                 + wanted
@@ -91,8 +94,8 @@ public final class ConsumerGroupHeartbeat {
         int epoch = q.memberEpoch();
         boolean needsId =
                 apiVersion >= CLIENT_NAMES_MEMBER_SINCE
-                        || epoch > JOINING
-                        || epoch == CurrentAssignment.LEFT;
+                        || epoch > MemberEpochs.JOINING
+                        || epoch == MemberEpochs.LEAVING;
         if (needsId && isBlank(q.memberId())) {
             return "MemberId can't be empty.";
         } else if (isBlank(q.groupId())) {
@@ -101,7 +104,7 @@ public final class ConsumerGroupHeartbeat {
             return "InstanceId can't be empty.";
         } else if (isBlank(q.rackId())) {
             return "RackId can't be empty.";
-        } else if (epoch == JOINING) {
+        } else if (epoch == MemberEpochs.JOINING) {
             if (q.rebalanceTimeoutMs() == UNCHANGED) {
                 return "RebalanceTimeoutMs must be provided in first request.";
             } else if (q.topicPartitions() == null || !q.topicPartitions().isEmpty()) {
@@ -110,9 +113,9 @@ public final class ConsumerGroupHeartbeat {
                 return "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
                         + " (re-)joining.";
             }
-        } else if (epoch == CurrentAssignment.LEFT_FOR_NOW && q.instanceId() == null) {
+        } else if (epoch == MemberEpochs.LEAVING_TEMPORARILY && q.instanceId() == null) {
             return "InstanceId can't be null.";
-        } else if (epoch < CurrentAssignment.LEFT_FOR_NOW) {
+        } else if (epoch < MemberEpochs.LEAVING_TEMPORARILY) {
             return "MemberEpoch is invalid.";
         }
         return null;
@@ -126,40 +129,40 @@ public final class ConsumerGroupHeartbeat {
     public ConsumerGroupHeartbeatResponse heartbeat(
             ClientContext client, ConsumerGroupHeartbeatRequest q, CoordinatorResult result) {
         Group known = directory.get(q.groupId());
-        boolean leaves = q.memberEpoch() < JOINING;
-        Refusal refusal = leaves ? checkLeave(known, q) : check(known, q);
-        if (refusal != null) {
-            return refused(refusal);
+        boolean leaves = q.memberEpoch() < MemberEpochs.JOINING;
+        HeartbeatError rejection = leaves ? checkLeave(known, q) : check(known, q);
+        if (rejection != null) {
+            return rejected(rejection);
         }
         return leaves ? leave(q, result) : report(client, q, known, result);
     }
 
-    private static ConsumerGroupHeartbeatResponse refused(Refusal refusal) {
+    private static ConsumerGroupHeartbeatResponse rejected(HeartbeatError rejection) {
         return new ConsumerGroupHeartbeatResponse()
-                .errorCode(refusal.error().code())
-                .errorMessage(refusal.message());
+                .errorCode(rejection.error().code())
+                .errorMessage(rejection.message());
     }
 
     // Who may.
 
-    private @Nullable Refusal check(@Nullable Group known, ConsumerGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == JOINING;
+    private @Nullable HeartbeatError check(@Nullable Group known, ConsumerGroupHeartbeatRequest q) {
+        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof ConsumerGroup group) {
-            Refusal refusal = joins ? checkJoin(group, q) : checkMember(group, q);
-            return refusal != null ? refusal : checkRegex(group, q);
+            HeartbeatError rejection = joins ? checkJoin(group, q) : checkMember(group, q);
+            return rejection != null ? rejection : checkRegex(group, q);
         }
         if (known == null && !joins) {
-            return notFound("Consumer group " + q.groupId() + " not found.");
+            return HeartbeatError.groupNotFound(GroupType.CONSUMER, known, q.groupId());
         }
         if (known instanceof ClassicGroup group && joins && !group.isEmpty()) {
-            Refusal refusal = migration.checkUpgrade(group);
+            HeartbeatError rejection = migration.checkUpgrade(group);
             boolean isMember = group.memberships().stream().anyMatch(m -> isReplacedBy(m, q));
-            refusal = refusal != null || isMember ? refusal : checkSize(group.size());
-            return refusal != null ? refusal : checkRegex(null, q);
+            rejection = rejection != null || isMember ? rejection : checkSize(group.size());
+            return rejection != null ? rejection : checkRegex(null, q);
         }
         return known == null || (joins && known instanceof ClassicGroup)
                 ? checkRegex(null, q)
-                : notFound("Group " + q.groupId() + " is not a consumer group.");
+                : HeartbeatError.wrongType(GroupType.CONSUMER, q.groupId());
     }
 
     private static boolean isReplacedBy(Membership member, ConsumerGroupHeartbeatRequest q) {
@@ -167,29 +170,23 @@ public final class ConsumerGroupHeartbeat {
                 || (q.instanceId() != null && q.instanceId().equals(member.instanceId()));
     }
 
-    private static Refusal notFound(String message) {
-        return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
-    }
-
-    private @Nullable Refusal checkSize(int size) {
+    private @Nullable HeartbeatError checkSize(int size) {
         return size < settings.maxSize()
                 ? null
-                : new Refusal(
-                        ErrorCode.GROUP_MAX_SIZE_REACHED,
-                        "The consumer group has reached its maximum capacity of "
-                                + settings.maxSize()
-                                + " members.");
+                : HeartbeatError.groupFull(GroupType.CONSUMER, settings.maxSize());
     }
 
-    private @Nullable Refusal checkJoin(ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
+    private @Nullable HeartbeatError checkJoin(
+            ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
         ConsumerMember holder = group.instance(q.instanceId());
         if (holder == null) {
             return group.member(q.memberId()) == null ? checkSize(group.memberCount()) : null;
         }
-        boolean isFree = holder.speaksClassic() || holder.epoch() == CurrentAssignment.LEFT_FOR_NOW;
+        boolean isFree =
+                holder.speaksClassic() || holder.epoch() == MemberEpochs.LEAVING_TEMPORARILY;
         return isFree
                 ? null
-                : new Refusal(
+                : new HeartbeatError(
                         ErrorCode.UNRELEASED_INSTANCE_ID,
                         "Static member "
                                 + q.memberId()
@@ -200,34 +197,28 @@ public final class ConsumerGroupHeartbeat {
                                 + " member.");
     }
 
-    private static @Nullable Refusal checkMember(
+    private static @Nullable HeartbeatError checkMember(
             ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        Refusal refusal = checkIdentity(group, q);
+        HeartbeatError rejection = checkIdentity(group, q);
         ConsumerMember member = group.member(q.memberId());
-        return refusal != null || member == null ? refusal : checkEpoch(member, q);
+        return rejection != null || member == null ? rejection : checkEpoch(member, q);
     }
 
-    private static @Nullable Refusal checkIdentity(
+    private static @Nullable HeartbeatError checkIdentity(
             ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
         if (q.instanceId() == null) {
             return group.member(q.memberId()) != null
                     ? null
-                    : new Refusal(
-                            ErrorCode.UNKNOWN_MEMBER_ID,
-                            "Member "
-                                    + q.memberId()
-                                    + " is not a member of group "
-                                    + group.groupId()
-                                    + ".");
+                    : HeartbeatError.unknownMember(group.groupId(), q.memberId());
         }
         ConsumerMember holder = group.instance(q.instanceId());
         if (holder == null) {
-            return new Refusal(
+            return new HeartbeatError(
                     ErrorCode.UNKNOWN_MEMBER_ID, "Instance id " + q.instanceId() + " is unknown.");
         }
         return holder.memberId().equals(q.memberId())
                 ? null
-                : new Refusal(
+                : new HeartbeatError(
                         ErrorCode.FENCED_INSTANCE_ID,
                         "Static member "
                                 + q.memberId()
@@ -238,12 +229,12 @@ public final class ConsumerGroupHeartbeat {
                                 + ".");
     }
 
-    private static @Nullable Refusal checkEpoch(
+    private static @Nullable HeartbeatError checkEpoch(
             ConsumerMember member, ConsumerGroupHeartbeatRequest q) {
         Set<TopicPartitionId> owned = owned(q);
         CurrentAssignment current = member.current();
         if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
-            return new Refusal(
+            return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
                     "The consumer group member is in a unknown state. The member must abandon all"
                             + " its partitions and rejoin.");
@@ -257,18 +248,10 @@ public final class ConsumerGroupHeartbeat {
         if (received == current.epoch() || (received < current.epoch() && missedOne)) {
             return null;
         }
-        return new Refusal(
-                ErrorCode.FENCED_MEMBER_EPOCH,
-                "The consumer group member has a "
-                        + (received > current.epoch() ? "greater" : "smaller")
-                        + " member epoch ("
-                        + received
-                        + ") than the one known by the group coordinator ("
-                        + current.epoch()
-                        + "). The member must abandon all its partitions and rejoin.");
+        return HeartbeatError.fencedEpoch(GroupType.CONSUMER, received, current.epoch());
     }
 
-    private static @Nullable Refusal checkRegex(
+    private static @Nullable HeartbeatError checkRegex(
             @Nullable ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
         String regex = q.subscribedTopicRegex();
         if (regex == null || regex.isEmpty() || (group != null && group.subscribers(regex) > 0)) {
@@ -277,7 +260,7 @@ public final class ConsumerGroupHeartbeat {
         String fault = TopicRegexes.fault(regex);
         return fault.isEmpty()
                 ? null
-                : new Refusal(
+                : new HeartbeatError(
                         ErrorCode.INVALID_REGULAR_EXPRESSION,
                         "SubscribedTopicRegex `"
                                 + regex
@@ -311,7 +294,8 @@ public final class ConsumerGroupHeartbeat {
                         owned,
                         view,
                         result);
-        Timers.awaitHeartbeat(group, updated, settings, result);
+        MemberTimers.awaitHeartbeat(
+                group, updated.memberId(), settings.sessionTimeoutMs(group, updated), result);
 
         if (result.recordCount() == 0 && group.isAtRest() && RestingMembers.saysNothingNew(q)) {
             letRest(group, updated, view.contentVersion(), result);
@@ -325,7 +309,7 @@ public final class ConsumerGroupHeartbeat {
                         && (q.subscribedTopicNames() != null || q.subscribedTopicRegex() != null)
                         && owned != null;
         boolean hasChanged = !updated.current().assigned().equals(before.current().assigned());
-        return q.memberEpoch() == JOINING || isFull || hasChanged
+        return q.memberEpoch() == MemberEpochs.JOINING || isFull || hasChanged
                 ? response.assignment(assignment(updated))
                 : response;
     }
@@ -364,7 +348,7 @@ public final class ConsumerGroupHeartbeat {
             ConsumerGroupHeartbeatRequest q,
             CoordinatorResult result) {
         ConsumerMember holder = group.instance(q.instanceId());
-        if (holder != null && q.memberEpoch() == JOINING) {
+        if (holder != null && q.memberEpoch() == MemberEpochs.JOINING) {
             return members.replace(group, holder, memberId, result);
         }
         ConsumerMember member = group.member(memberId);
@@ -417,22 +401,19 @@ public final class ConsumerGroupHeartbeat {
 
     // Members that go.
 
-    private static @Nullable Refusal checkLeave(
+    private static @Nullable HeartbeatError checkLeave(
             @Nullable Group known, ConsumerGroupHeartbeatRequest q) {
         if (known instanceof ConsumerGroup group) {
             return checkIdentity(group, q);
         }
-        return notFound(
-                "Group "
-                        + q.groupId()
-                        + (known == null ? " not found." : " is not a consumer group."));
+        return HeartbeatError.groupNotFoundOnLeave(GroupType.CONSUMER, known, q.groupId());
     }
 
     private ConsumerGroupHeartbeatResponse leave(
             ConsumerGroupHeartbeatRequest q, CoordinatorResult result) {
         ConsumerGroup group = Objects.requireNonNull(store.get(q.groupId()));
         ConsumerMember member = Objects.requireNonNull(group.member(q.memberId()));
-        if (q.memberEpoch() == CurrentAssignment.LEFT_FOR_NOW) {
+        if (q.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
             members.leaveForNow(group, member, result);
         } else {
             members.remove(group, Set.of(member), result);

@@ -1,6 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import java.util.List;
 import java.util.function.Function;
 
@@ -16,26 +17,17 @@ public record ConsumerGroupSettings(
         List<Assignor> assignors,
         MigrationPolicy migrationPolicy,
         long regexRefreshMs,
-        Function<String, Times> ofGroup) {
-    /// @param sessionTimeoutMs how long a member may be silent
-    /// @param heartbeatIntervalMs how often it is told to report
-    /// @param assignmentIntervalMs least time between two target assignments
-    public record Times(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
-        /// Whether it is time for a new target assignment.
-        ///
-        /// @param assignedAtMs wall time of the last one; 0 when there was none
-        public boolean letAssign(long assignedAtMs, long nowMs) {
-            return isTime(assignedAtMs, assignmentIntervalMs, nowMs);
-        }
+        Function<String, HeartbeatTimes> ofGroup) {
 
-        /// As [#letAssign], for an interval of another kind of group.
-        public static boolean isTime(long assignedAtMs, int intervalMs, long nowMs) {
-            // A clock that went back, or that of the coordinator before, keeps nobody waiting.
-            return assignedAtMs == 0 || nowMs < assignedAtMs || nowMs >= assignedAtMs + intervalMs;
-        }
+    HeartbeatTimes of(String groupId) {
+        return ofGroup.apply(groupId);
     }
 
-    Times of(String groupId) {
-        return ofGroup.apply(groupId);
+    /// A member of the classic protocol chooses its own session timeout.
+    int sessionTimeoutMs(ConsumerGroup group, ConsumerMember member) {
+        var classic = member.profile().classic();
+        return classic == null
+                ? of(group.groupId()).sessionTimeoutMs()
+                : classic.sessionTimeoutMs();
     }
 }

@@ -4,6 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.classic.ClassicProtocol;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.MemberTimer;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -119,40 +121,10 @@ public final class ConsumerGroups {
         }
     }
 
-    public void onTimer(ConsumerTimer timer, CoordinatorResult result) {
+    public void onTimer(MemberTimer timer, CoordinatorResult result) {
         ConsumerGroup group = store.get(timer.groupId());
         ConsumerMember member = group == null ? null : group.member(timer.memberId());
-        if (group == null || member == null) {
-            return;
-        }
-        int rebalanceTimeoutMs = member.profile().rebalanceTimeoutMs();
-        String reason =
-                switch (timer) {
-                    case ConsumerTimer.Session _ ->
-                            "nothing was heard of it in its session timeout";
-                    case ConsumerTimer.Revocation _ ->
-                            Timers.isRevoking(member)
-                                    ? "it did not give up its partitions within "
-                                            + rebalanceTimeoutMs
-                                            + " ms"
-                                    : "";
-                    case ConsumerTimer.Join _ ->
-                            "it did not join again within " + rebalanceTimeoutMs + " ms";
-                    case ConsumerTimer.Sync _ ->
-                            "it did not ask for its assignment within "
-                                    + rebalanceTimeoutMs
-                                    + " ms";
-                };
-        if (!reason.isEmpty()) {
-            result.tell(
-                    "Group "
-                            + group.groupId()
-                            + " lost member "
-                            + member.memberId()
-                            + " at "
-                            + member.profile().clientHost()
-                            + ": "
-                            + reason);
+        if (group != null && member != null && MemberTimers.expire(timer, member, result)) {
             members.remove(group, Set.of(member), result);
         }
     }

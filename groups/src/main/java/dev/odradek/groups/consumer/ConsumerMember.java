@@ -1,9 +1,12 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.HeartbeatMember;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import org.jspecify.annotations.Nullable;
 
 /// A member of a consumer group.
-record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment current) {
+record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment current)
+        implements HeartbeatMember {
     static ConsumerMember unknown(String memberId) {
         return new ConsumerMember(memberId, MemberProfile.UNKNOWN, CurrentAssignment.NOTHING);
     }
@@ -20,11 +23,32 @@ record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment 
         return profile.instanceId();
     }
 
-    int epoch() {
+    @Override
+    public int epoch() {
         return current.epoch();
     }
 
-    boolean speaksClassic() {
+    @Override
+    public boolean speaksClassic() {
         return profile.speaksClassic();
+    }
+
+    @Override
+    public String clientHost() {
+        return profile.clientHost();
+    }
+
+    @Override
+    public int rebalanceTimeoutMs() {
+        return profile.rebalanceTimeoutMs();
+    }
+
+    /// A classic member is asked to rejoin instead, and a static member that has left temporarily
+    /// has only its session timeout.
+    @Override
+    public boolean isRevoking() {
+        return current.state() == MemberState.UNREVOKED_PARTITIONS
+                && epoch() != MemberEpochs.LEAVING_TEMPORARILY
+                && !speaksClassic();
     }
 }

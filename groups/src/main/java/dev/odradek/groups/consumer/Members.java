@@ -1,5 +1,7 @@
 package dev.odradek.groups.consumer;
 
+import dev.odradek.groups.heartbeat.MemberEpochs;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -74,7 +76,7 @@ final class Members {
                         group.groupId(),
                         member.with(
                                 new CurrentAssignment(
-                                        CurrentAssignment.LEFT_FOR_NOW,
+                                        MemberEpochs.LEAVING_TEMPORARILY,
                                         current.previousEpoch(),
                                         current.state(),
                                         assigned,
@@ -136,7 +138,7 @@ final class Members {
     }
 
     private static boolean sendsConsumerHeartbeats(ConsumerMember member) {
-        return !member.speaksClassic() && member.epoch() != CurrentAssignment.LEFT_FOR_NOW;
+        return !member.speaksClassic() && member.epoch() != MemberEpochs.LEAVING_TEMPORARILY;
     }
 
     /// Moves a member one step towards the target assignment.
@@ -160,7 +162,7 @@ final class Members {
         }
         ConsumerMember moved = member.with(next);
         store.write(ConsumerRecords.current(group.groupId(), moved), result);
-        Timers.awaitRevocation(group, moved, result);
+        MemberTimers.awaitRevocation(group, moved, result);
         return moved;
     }
 
@@ -184,7 +186,7 @@ final class Members {
         }
         for (ConsumerMember member : leaving) {
             store.write(ConsumerRecords.withoutMember(groupId, member.memberId()), result);
-            Timers.cancel(groupId, member.memberId(), result);
+            MemberTimers.cancel(group, member.memberId(), result);
         }
         regexes.dropUnused(group, result);
         var _ = assignments.raiseEpoch(group, true, view, result);
@@ -209,8 +211,9 @@ final class Members {
         ConsumerGroup group = store.get(groupId);
         if (group != null) {
             for (ConsumerMember member : group.members()) {
-                Timers.awaitHeartbeat(group, member, settings, result);
-                Timers.awaitRevocation(group, member, result);
+                MemberTimers.awaitHeartbeat(
+                        group, member.memberId(), settings.sessionTimeoutMs(group, member), result);
+                MemberTimers.awaitRevocation(group, member, result);
             }
         }
     }

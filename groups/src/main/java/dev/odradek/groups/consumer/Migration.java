@@ -4,7 +4,8 @@ import dev.odradek.groups.classic.AssignmentProtocol;
 import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.classic.ClassicProtocol;
 import dev.odradek.groups.classic.Membership;
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsHash;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -50,7 +51,7 @@ final class Migration {
     // To the new protocol.
 
     /// @return null when the group can become a consumer group
-    @Nullable Refusal checkUpgrade(ClassicGroup group) {
+    @Nullable HeartbeatError checkUpgrade(ClassicGroup group) {
         String stem = "Cannot upgrade classic group " + group.groupId() + " to consumer group ";
         String reason = null;
         if (!settings.migrationPolicy().upgrades()) {
@@ -67,7 +68,9 @@ final class Migration {
                 reason = "because its assignor gives a partition to several members.";
             }
         }
-        return reason == null ? null : new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, stem + reason);
+        return reason == null
+                ? null
+                : new HeartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, stem + reason);
     }
 
     private static @Nullable String fault(Membership member, String protocol) {
@@ -143,7 +146,8 @@ final class Migration {
         store.write(ConsumerRecords.assignmentEpoch(groupId, epoch, 0), result);
         for (ConsumerMember member : members) {
             store.write(ConsumerRecords.current(groupId, member), result);
-            Timers.awaitHeartbeat(group, member, settings, result);
+            MemberTimers.awaitHeartbeat(
+                    group, member.memberId(), settings.sessionTimeoutMs(group, member), result);
         }
         return group;
     }

@@ -1,6 +1,9 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
+import dev.odradek.groups.heartbeat.MemberTimer;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.StandingAnswer;
@@ -53,15 +56,16 @@ public final class RestingMembers {
                 || topics.get().contentVersion() != member.topicsVersion()) {
             return null;
         }
-        ConsumerGroupSettings.Times times = settings.of(q.groupId());
+        HeartbeatTimes times = settings.of(q.groupId());
         return new StandingAnswer<>(
                 response(q.memberId(), member.epoch(), times),
-                new ConsumerTimer.Session(q.groupId(), q.memberId()),
+                new MemberTimer(
+                        GroupType.CONSUMER, MemberTimer.Kind.SESSION, q.groupId(), q.memberId()),
                 times.sessionTimeoutMs());
     }
 
     static ConsumerGroupHeartbeatResponse response(
-            String memberId, int epoch, ConsumerGroupSettings.Times times) {
+            String memberId, int epoch, HeartbeatTimes times) {
         return new ConsumerGroupHeartbeatResponse()
                 .memberId(memberId)
                 .memberEpoch(epoch)

@@ -4,6 +4,7 @@ import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
 import dev.odradek.groups.assignor.Racks;
+import dev.odradek.groups.heartbeat.GroupEpochs;
 import dev.odradek.groups.heartbeat.KnownTopicHashes;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -34,7 +35,7 @@ final class TargetAssignments {
     boolean raiseEpoch(
             ConsumerGroup group, boolean isDue, TopicsView topics, CoordinatorResult result) {
         long hash = topicHashes.of(group.topics(), topics);
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         boolean rises = isDue || hash != epochs.metadataHash();
         if (rises) {
             store.write(
@@ -49,7 +50,7 @@ final class TargetAssignments {
 
     /// Computes the target assignment of the newest group epoch, unless there was one a moment ago.
     void assign(ConsumerGroup group, TopicsView topics, CoordinatorResult result) {
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         if (epochs.assignment() >= epochs.group() || !isTime(group, result.nowMs())) {
             return;
         }
@@ -98,7 +99,7 @@ final class TargetAssignments {
     }
 
     private boolean isTime(ConsumerGroup group, long nowMs) {
-        return settings.of(group.groupId()).letAssign(group.epochs().assignedAtMs(), nowMs);
+        return settings.of(group.groupId()).mayAssign(group.epochs().assignedAtMs(), nowMs);
     }
 
     private static Set<Uuid> existing(Set<String> names, TopicsView topics) {

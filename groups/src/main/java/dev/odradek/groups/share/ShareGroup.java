@@ -1,11 +1,12 @@
 package dev.odradek.groups.share;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.groups.consumer.ConsumerGroup;
 import dev.odradek.groups.directory.ClaimedMember;
-import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.directory.RetentionStart;
+import dev.odradek.groups.heartbeat.GroupEpochs;
+import dev.odradek.groups.heartbeat.HeartbeatGroup;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
@@ -25,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source of the answers: Kafka 4.3.1 ShareGroup.
 @OwnedBy("coordinator queue")
-public final class ShareGroup implements Group {
+public final class ShareGroup extends HeartbeatGroup {
     private final String groupId;
     private final UndoMap<String, ShareMember> members;
     private final UndoMap<String, Map<Uuid, Set<Integer>>> targets;
-    private final UndoValue<ConsumerGroup.Epochs> epochs;
+    private final UndoValue<GroupEpochs> epochs;
     private final UndoValue<StatePartitions> state;
 
     /// The latest initialization of each partition, until it has succeeded. Not in the log: the
@@ -39,17 +40,11 @@ public final class ShareGroup implements Group {
     /// Wall time of the last [StateKeeping#audit].
     private long auditedMs;
 
-    /// The metadata that [ConsumerGroup.Epochs#metadataHash] was compared with last, and its hash
-    /// then.
-    private long checkedVersion = -1;
-
-    private long checkedHash;
-
     ShareGroup(String groupId, UndoLog undo) {
         this.groupId = groupId;
         members = new UndoMap<>(undo);
         targets = new UndoMap<>(undo);
-        epochs = new UndoValue<>(undo, ConsumerGroup.Epochs.INITIAL);
+        epochs = new UndoValue<>(undo, GroupEpochs.INITIAL);
         state = new UndoValue<>(undo, StatePartitions.NONE);
         pending = new UndoMap<>(undo);
     }
@@ -79,11 +74,11 @@ public final class ShareGroup implements Group {
         return topics;
     }
 
-    ConsumerGroup.Epochs epochs() {
+    GroupEpochs epochs() {
         return epochs.get();
     }
 
-    void epochs(ConsumerGroup.Epochs newEpochs) {
+    void epochs(GroupEpochs newEpochs) {
         epochs.set(newEpochs);
     }
 
@@ -134,14 +129,9 @@ public final class ShareGroup implements Group {
         auditedMs = nowMs;
     }
 
-    /// Whether the group epoch is known to fit to this version of the topics.
-    boolean isChecked(long version) {
-        return checkedVersion == version && checkedHash == epochs().metadataHash();
-    }
-
-    void checked(long version, long metadataHash) {
-        checkedVersion = version;
-        checkedHash = metadataHash;
+    @Override
+    protected long metadataHash() {
+        return epochs().metadataHash();
     }
 
     // As any group.
@@ -192,11 +182,6 @@ public final class ShareGroup implements Group {
     }
 
     @Override
-    public ErrorCode checkDelete() {
-        return isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
-    }
-
-    @Override
     public RetentionStart retentionStart() {
         return new RetentionStart.Never();
     }
@@ -213,7 +198,7 @@ public final class ShareGroup implements Group {
 
     @Override
     public void onDelete(CoordinatorResult result) {
-        members().forEach(member -> result.cancel(new ShareTimer(groupId, member.memberId())));
+        members().forEach(member -> MemberTimers.cancel(this, member.memberId(), result));
     }
 
     @Override

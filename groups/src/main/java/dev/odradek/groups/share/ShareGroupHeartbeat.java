@@ -3,9 +3,12 @@ package dev.odradek.groups.share;
 import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
 import dev.odradek.groups.assignor.SimpleAssignor;
-import dev.odradek.groups.consumer.ConsumerGroup;
 import dev.odradek.groups.directory.Group;
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.GroupEpochs;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberEpochs;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsHash;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
@@ -54,7 +57,9 @@ public final class ShareGroupHeartbeat {
     /// @return null when nothing is
     public static @Nullable ShareGroupHeartbeatResponse checkRequest(ShareGroupHeartbeatRequest q) {
         String fault = fault(q);
-        return fault == null ? null : refused(new Refusal(ErrorCode.INVALID_REQUEST, fault));
+        return fault == null
+                ? null
+                : rejected(new HeartbeatError(ErrorCode.INVALID_REQUEST, fault));
     }
 
     private static @Nullable String fault(ShareGroupHeartbeatRequest q) {
@@ -66,22 +71,22 @@ public final class ShareGroupHeartbeat {
             return "GroupId can't be empty.";
         } else if (q.rackId() != null && q.rackId().isBlank()) {
             return "RackId can't be empty.";
-        } else if (q.memberEpoch() == ShareMember.JOINING) {
+        } else if (q.memberEpoch() == MemberEpochs.JOINING) {
             List<String> names = q.subscribedTopicNames();
             return names == null || names.isEmpty()
                     ? "SubscribedTopicNames must be set in first request."
                     : null;
         }
-        return q.memberEpoch() < ShareMember.LEAVING ? "MemberEpoch is invalid." : null;
+        return q.memberEpoch() < MemberEpochs.LEAVING ? "MemberEpoch is invalid." : null;
     }
 
     /// @param q that [#checkRequest] has nothing against
     public ShareGroupHeartbeatResponse heartbeat(
             ClientContext client, ShareGroupHeartbeatRequest q, CoordinatorResult result) {
-        boolean leaves = q.memberEpoch() == ShareMember.LEAVING;
-        Refusal refusal = leaves ? checkLeave(q) : check(q);
-        if (refusal != null) {
-            return refused(refusal);
+        boolean leaves = q.memberEpoch() == MemberEpochs.LEAVING;
+        HeartbeatError rejection = leaves ? checkLeave(q) : check(q);
+        if (rejection != null) {
+            return rejected(rejection);
         }
         ShareGroup group = store.getOrCreate(q.groupId());
         if (leaves) {
@@ -93,78 +98,56 @@ public final class ShareGroupHeartbeat {
         return report(client, q, group, result);
     }
 
-    private static ShareGroupHeartbeatResponse refused(Refusal refusal) {
+    private static ShareGroupHeartbeatResponse rejected(HeartbeatError rejection) {
         return new ShareGroupHeartbeatResponse()
-                .errorCode(refusal.error().code())
-                .errorMessage(refusal.message());
+                .errorCode(rejection.error().code())
+                .errorMessage(rejection.message());
     }
 
     // Who may.
 
-    private @Nullable Refusal checkLeave(ShareGroupHeartbeatRequest q) {
+    private @Nullable HeartbeatError checkLeave(ShareGroupHeartbeatRequest q) {
         Group known = store.any(q.groupId());
         if (known instanceof ShareGroup group) {
-            return group.member(q.memberId()) == null ? unknownMember(q) : null;
+            return group.member(q.memberId()) == null
+                    ? HeartbeatError.unknownMember(q.groupId(), q.memberId())
+                    : null;
         }
-        return notFound(known, "Group " + q.groupId() + " not found.", q.groupId());
+        return HeartbeatError.groupNotFoundOnLeave(GroupType.SHARE, known, q.groupId());
     }
 
-    private @Nullable Refusal check(ShareGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == ShareMember.JOINING;
+    private @Nullable HeartbeatError check(ShareGroupHeartbeatRequest q) {
+        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
         Group known = store.any(q.groupId());
         if (!(known instanceof ShareGroup group)) {
             return known == null && joins
                     ? null
-                    : notFound(known, "Share group " + q.groupId() + " not found.", q.groupId());
+                    : HeartbeatError.groupNotFound(GroupType.SHARE, known, q.groupId());
         }
         ShareMember member = group.member(q.memberId());
         if (member == null && group.memberCount() >= settings.maxSize()) {
-            return new Refusal(
-                    ErrorCode.GROUP_MAX_SIZE_REACHED,
-                    "The share group has reached its maximum capacity of "
-                            + settings.maxSize()
-                            + " members.");
+            return HeartbeatError.groupFull(GroupType.SHARE, settings.maxSize());
         } else if (joins) {
             return null;
         }
-        return member == null ? unknownMember(q) : checkEpoch(member, q.memberEpoch());
-    }
-
-    /// @param message when there is no group at all
-    private static Refusal notFound(@Nullable Group known, String message, String groupId) {
-        return new Refusal(
-                ErrorCode.GROUP_ID_NOT_FOUND,
-                known == null ? message : "Group " + groupId + " is not a share group.");
-    }
-
-    private static Refusal unknownMember(ShareGroupHeartbeatRequest q) {
-        return new Refusal(
-                ErrorCode.UNKNOWN_MEMBER_ID,
-                "Member " + q.memberId() + " is not a member of group " + q.groupId() + ".");
+        return member == null
+                ? HeartbeatError.unknownMember(q.groupId(), q.memberId())
+                : checkEpoch(member, q.memberEpoch());
     }
 
     /// The response with the newest epoch may have been lost.
-    private static @Nullable Refusal checkEpoch(ShareMember member, int received) {
+    private static @Nullable HeartbeatError checkEpoch(ShareMember member, int received) {
         if (received == member.epoch()
                 || (received < member.epoch() && received == member.previousEpoch())) {
             return null;
         }
-        boolean isGreater = received > member.epoch();
-        return new Refusal(
-                ErrorCode.FENCED_MEMBER_EPOCH,
-                "The share group member has a "
-                        + (isGreater ? "greater" : "smaller")
-                        + " member epoch ("
-                        + received
-                        + ") than the one known by the group coordinator ("
-                        + member.epoch()
-                        + ")"
-                        + (isGreater
-                                ? ""
-                                : ", and it does not match the previous member epoch ("
-                                        + member.previousEpoch()
-                                        + ")")
-                        + ". The member must abandon all its partitions and rejoin.");
+        String detail =
+                received > member.epoch()
+                        ? ""
+                        : ", and it does not match the previous member epoch ("
+                                + member.previousEpoch()
+                                + ")";
+        return HeartbeatError.fencedEpoch(GroupType.SHARE, received, member.epoch(), detail);
     }
 
     // Members that stay.
@@ -186,7 +169,7 @@ public final class ShareGroupHeartbeat {
         boolean hasRisen = raiseEpoch(group, isDue, view, result);
         assign(group, view, result);
         ShareMember updated = reconcile(group, before.with(profile), hasRisen, view, result);
-        await(updated.memberId(), group.groupId(), result);
+        await(group, updated.memberId(), result);
         Map<Uuid, StatePartitions.Topic> missing =
                 group.state()
                         .missing(
@@ -233,7 +216,7 @@ public final class ShareGroupHeartbeat {
 
     /// Whether share coordinators keep state for other partitions of a topic than members have.
     private static boolean hasUnassigned(ShareGroup group, TopicsView view) {
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         if (epochs.assignment() < epochs.group()) {
             return false;
         }
@@ -265,7 +248,7 @@ public final class ShareGroupHeartbeat {
             return false;
         }
         long hash = TopicsHash.of(group.topics(), view);
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         boolean rises = isDue || hash != epochs.metadataHash();
         if (rises) {
             onRebalance.run();
@@ -277,10 +260,10 @@ public final class ShareGroupHeartbeat {
 
     /// Computes the target assignment of the newest group epoch, unless there was one a moment ago.
     private void assign(ShareGroup group, TopicsView view, CoordinatorResult result) {
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         String groupId = group.groupId();
         if (epochs.assignment() >= epochs.group()
-                || !settings.of(groupId).letAssign(epochs.assignedAtMs(), result.nowMs())) {
+                || !settings.of(groupId).mayAssign(epochs.assignedAtMs(), result.nowMs())) {
             return;
         }
         var members = new HashMap<String, MemberSpec>();
@@ -361,17 +344,18 @@ public final class ShareGroupHeartbeat {
             // No timestamp, so that the next member does not wait for the assignment interval.
             store.write(ShareRecords.assignmentEpoch(groupId, group.epochs().group(), 0), result);
         }
-        result.cancel(new ShareTimer(groupId, memberId));
+        MemberTimers.cancel(group, memberId, result);
         result.whenCommitted((error, next) -> {
             ShareGroup now = store.get(groupId);
             if (error != ErrorCode.NONE && now != null && now.member(memberId) != null) {
-                await(memberId, groupId, next);
+                await(now, memberId, next);
             }
         });
     }
 
-    /// The member has its session timeout from now on.
-    void await(String memberId, String groupId, CoordinatorResult result) {
-        result.schedule(new ShareTimer(groupId, memberId), settings.of(groupId).sessionTimeoutMs());
+    /// Restarts the member's session timeout.
+    void await(ShareGroup group, String memberId, CoordinatorResult result) {
+        int timeoutMs = settings.of(group.groupId()).sessionTimeoutMs();
+        MemberTimers.awaitHeartbeat(group, memberId, timeoutMs, result);
     }
 }

@@ -3,6 +3,7 @@ package dev.odradek.groups.share;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
@@ -130,7 +131,7 @@ final class ShareGroupStore {
                     group.put(ShareRecords.current(known(group, key.memberId()), v));
                 } else if (get(key.groupId()) instanceof ShareGroup group
                         && group.member(key.memberId()) instanceof ShareMember member) {
-                    group.put(member.with(ShareMember.LEAVING, ShareMember.LEAVING, Map.of()));
+                    group.put(member.with(MemberEpochs.LEAVING, MemberEpochs.LEAVING, Map.of()));
                 }
             }
             case ShareGroupStatePartitionMetadataKey key -> {

@@ -3,6 +3,10 @@ package dev.odradek.groups.share;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberTimer;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -64,7 +68,7 @@ public final class ShareGroups {
 
     /// Why there is no share group of that id.
     static String notFound(@Nullable Group known, String groupId) {
-        return "Group " + groupId + (known == null ? " not found." : " is not a share group.");
+        return HeartbeatError.groupNotFoundOnLeave(GroupType.SHARE, known, groupId).message();
     }
 
     /// @return false when the record is of another kind
@@ -74,8 +78,7 @@ public final class ShareGroups {
 
     public void onLoaded(CoordinatorResult result) {
         for (ShareGroup group : store.all()) {
-            group.members()
-                    .forEach(member -> heartbeat.await(member.memberId(), group.groupId(), result));
+            group.members().forEach(member -> heartbeat.await(group, member.memberId(), result));
         }
     }
 
@@ -83,18 +86,10 @@ public final class ShareGroups {
         requests.onUnloaded(result);
     }
 
-    public void onTimer(ShareTimer timer, CoordinatorResult result) {
+    public void onTimer(MemberTimer timer, CoordinatorResult result) {
         ShareGroup group = store.get(timer.groupId());
         ShareMember member = group == null ? null : group.member(timer.memberId());
-        if (group != null && member != null) {
-            result.tell(
-                    "Group "
-                            + group.groupId()
-                            + " lost member "
-                            + member.memberId()
-                            + " at "
-                            + member.profile().clientHost()
-                            + ": nothing was heard of it in its session timeout");
+        if (group != null && member != null && MemberTimers.expire(timer, member, result)) {
             heartbeat.remove(group, member.memberId(), result);
         }
     }

@@ -1,5 +1,7 @@
 package dev.odradek.groups.share;
 
+import dev.odradek.groups.heartbeat.HeartbeatMember;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 import java.util.Set;
@@ -15,9 +17,8 @@ record ShareMember(
         Profile profile,
         int epoch,
         int previousEpoch,
-        Map<Uuid, Set<Integer>> assigned) {
-    static final int JOINING = 0;
-    static final int LEAVING = -1;
+        Map<Uuid, Set<Integer>> assigned)
+        implements HeartbeatMember {
 
     /// What a member says of itself.
     ///
@@ -30,7 +31,8 @@ record ShareMember(
     }
 
     static ShareMember unknown(String memberId) {
-        return new ShareMember(memberId, Profile.UNKNOWN, JOINING, LEAVING, Map.of());
+        return new ShareMember(
+                memberId, Profile.UNKNOWN, MemberEpochs.JOINING, MemberEpochs.LEAVING, Map.of());
     }
 
     ShareMember with(Profile newProfile) {
@@ -39,5 +41,10 @@ record ShareMember(
 
     ShareMember with(int newEpoch, int newPreviousEpoch, Map<Uuid, Set<Integer>> newAssigned) {
         return new ShareMember(memberId, profile, newEpoch, newPreviousEpoch, newAssigned);
+    }
+
+    @Override
+    public String clientHost() {
+        return profile.clientHost();
     }
 }

@@ -1,6 +1,6 @@
 package dev.odradek.groups.share;
 
-import dev.odradek.groups.consumer.ConsumerGroupSettings;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import java.util.function.Function;
 
 /// What the broker's settings say about share groups.
@@ -10,10 +10,8 @@ import java.util.function.Function;
 ///   coordinators are asked again
 /// @param ofGroup what may differ from group to group; asked again each time
 public record ShareSettings(
-        int maxSize,
-        long initializeRetryMs,
-        Function<String, ConsumerGroupSettings.Times> ofGroup) {
-    ConsumerGroupSettings.Times of(String groupId) {
+        int maxSize, long initializeRetryMs, Function<String, HeartbeatTimes> ofGroup) {
+    HeartbeatTimes of(String groupId) {
         return ofGroup.apply(groupId);
     }
 }

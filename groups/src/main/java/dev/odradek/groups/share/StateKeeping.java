@@ -1,7 +1,7 @@
 package dev.odradek.groups.share;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.groups.consumer.ConsumerGroup;
+import dev.odradek.groups.heartbeat.GroupEpochs;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
@@ -120,7 +120,7 @@ final class StateKeeping {
 
     /// Raises the group epoch above its current value and above `stateEpoch`, and returns it.
     private int raiseEpoch(ShareGroup group, int stateEpoch, CoordinatorResult result) {
-        ConsumerGroup.Epochs epochs = group.epochs();
+        GroupEpochs epochs = group.epochs();
         int raised = Math.max(epochs.group(), stateEpoch) + 1;
         store.write(
                 ShareRecords.groupEpoch(group.groupId(), raised, epochs.metadataHash()), result);

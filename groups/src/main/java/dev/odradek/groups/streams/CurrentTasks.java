@@ -1,5 +1,7 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.groups.heartbeat.MemberEpochs;
+
 /// What a member has, and how far it is.
 ///
 /// @param epoch of the target assignment that it has come to
@@ -11,9 +13,6 @@ record CurrentTasks(
         MemberState state,
         AssignedTasks assigned,
         AssignedTasks revoking) {
-    /// The epoch with which a member leaves.
-    static final int LEFT = -1;
-
     /// Of a member that joins.
     static final CurrentTasks NOTHING =
             new CurrentTasks(0, 0, MemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
@@ -21,7 +20,11 @@ record CurrentTasks(
     /// Of a member that the log is about to forget.
     static final CurrentTasks GONE =
             new CurrentTasks(
-                    LEFT, LEFT, MemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
+                    MemberEpochs.LEAVING,
+                    MemberEpochs.LEAVING,
+                    MemberState.STABLE,
+                    AssignedTasks.NONE,
+                    AssignedTasks.NONE);
 
     boolean isReconciledTo(int targetEpoch) {
         return state == MemberState.STABLE && epoch == targetEpoch;

@@ -1,6 +1,7 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.Subtopology;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Source of checks, order and messages: Kafka 4.3.1 GroupCoordinatorService.
 final class HeartbeatChecks {
     private static final int UNCHANGED = -1;
-    private static final int LEFT_FOR_NOW = -2;
 
     /// What they are worth to each other is found out by looking at all of them again and again.
     private static final int SUBTOPOLOGIES_MAX = 2_000;
@@ -21,16 +21,16 @@ final class HeartbeatChecks {
     private HeartbeatChecks() {}
 
     /// @return null when the coordinator may decide
-    static @Nullable Refusal check(StreamsGroupHeartbeatRequest q) {
+    static @Nullable HeartbeatError check(StreamsGroupHeartbeatRequest q) {
         String fault = unsupported(q);
         fault = fault == null ? fault(q) : fault;
         if (fault != null) {
-            return new Refusal(ErrorCode.INVALID_REQUEST, fault);
+            return new HeartbeatError(ErrorCode.INVALID_REQUEST, fault);
         }
         String badTopology = q.topology() == null ? null : fault(q.topology());
         return badTopology == null
                 ? null
-                : new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, badTopology);
+                : new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, badTopology);
     }
 
     private static @Nullable String unsupported(StreamsGroupHeartbeatRequest q) {
@@ -53,7 +53,7 @@ final class HeartbeatChecks {
     }
 
     private static @Nullable String fault(StreamsGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == 0;
+        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
         if (q.memberId().isBlank()) {
             return "MemberId can't be empty.";
         } else if (q.groupId().isBlank()) {
@@ -70,9 +70,9 @@ final class HeartbeatChecks {
             return "WarmupTasks must be empty when (re-)joining.";
         } else if (joins && q.topology() == null) {
             return "Topology must be non-null when (re-)joining.";
-        } else if (q.memberEpoch() == LEFT_FOR_NOW) {
+        } else if (q.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
             return "InstanceId can't be null.";
-        } else if (q.memberEpoch() < LEFT_FOR_NOW) {
+        } else if (q.memberEpoch() < MemberEpochs.LEAVING_TEMPORARILY) {
             return "MemberEpoch is "
                     + q.memberEpoch()
                     + ", but must be greater than or equal to -2.";

@@ -12,7 +12,7 @@ final class InitialDelays {
     /// Has the group wait from now on, unless it does already.
     void begin(String groupId, int delayMs, CoordinatorResult result) {
         if (delayMs > 0 && waiting.add(groupId)) {
-            result.schedule(new StreamsTimer.InitialDelay(groupId), delayMs);
+            result.schedule(new InitialDelayTimer(groupId), delayMs);
         }
     }
 
@@ -27,7 +27,7 @@ final class InitialDelays {
 
     void cancel(String groupId, CoordinatorResult result) {
         if (waiting.remove(groupId)) {
-            result.cancel(new StreamsTimer.InitialDelay(groupId));
+            result.cancel(new InitialDelayTimer(groupId));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsHash;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
@@ -120,7 +121,7 @@ final class MemberReport {
     ///
     /// @param result takes timers
     /// @return why the member does not get what it asks for; null when it does
-    @Nullable Refusal decide(CoordinatorResult result) {
+    @Nullable HeartbeatError decide(CoordinatorResult result) {
         String groupId = group.groupId();
         if (!member.equals(before)) {
             records.add(StreamsRecords.profile(groupId, member));
@@ -133,13 +134,13 @@ final class MemberReport {
             topology = Topology.of(sent);
             records.add(StreamsRecords.topology(groupId, sent));
         } else if (topology == null) {
-            return new Refusal(
+            return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
                     "The log has lost the group's topology. The member must rejoin with it.");
         } else if (sent != null
                 && sent.epoch() >= topology.epoch()
                 && !Topology.of(sent).equals(topology)) {
-            return new Refusal(
+            return new HeartbeatError(
                     ErrorCode.INVALID_REQUEST, "Topology updates are not supported yet.");
         }
         if (group.topology() != null && member.profile().topologyEpoch() < topology.epoch()) {
@@ -154,9 +155,9 @@ final class MemberReport {
 
         long metadataHash = configure(topology);
         ConfiguredTopology configured = Objects.requireNonNull(group.configured());
-        Refusal refusal = check(configured);
-        if (refusal != null) {
-            return refusal;
+        HeartbeatError rejection = check(configured);
+        if (rejection != null) {
+            return rejection;
         }
         int epoch = raiseEpoch(metadataHash, configured.isReady() ? topology.epoch() : NOT_READY);
         reconcile(assign(epoch, configured, result), result);
@@ -182,16 +183,16 @@ final class MemberReport {
         return hash;
     }
 
-    private @Nullable Refusal check(ConfiguredTopology configured) {
+    private @Nullable HeartbeatError check(ConfiguredTopology configured) {
         Problem problem = configured.problem();
         if (problem != null) {
             return problem.status() == null
-                    ? new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem.detail())
+                    ? new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem.detail())
                     : null;
         }
         String fault = fault(request.activeTasks(), configured.work());
         fault = fault == null ? fault(request.standbyTasks(), configured.work()) : fault;
-        return fault == null ? null : new Refusal(ErrorCode.INVALID_REQUEST, fault);
+        return fault == null ? null : new HeartbeatError(ErrorCode.INVALID_REQUEST, fault);
     }
 
     private static @Nullable String fault(
@@ -279,7 +280,7 @@ final class MemberReport {
         if (!next.equals(member.current())) {
             member = member.with(next);
             records.add(StreamsRecords.current(group.groupId(), member));
-            Timers.awaitRevocation(group.groupId(), member, result);
+            MemberTimers.awaitRevocation(group, member, result);
         }
     }
 

@@ -2,9 +2,11 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.ClaimedMember;
-import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.directory.RetentionStart;
+import dev.odradek.groups.heartbeat.HeartbeatGroup;
+import dev.odradek.groups.heartbeat.MemberTimers;
+import dev.odradek.groups.heartbeat.OffsetChecks;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source of the answers: Kafka 4.3.1 StreamsGroup.
 @OwnedBy("coordinator queue")
-final class StreamsGroup implements Group {
+final class StreamsGroup extends HeartbeatGroup {
     /// How far the group is.
     ///
     /// @param group rises with everything that asks for a new target assignment
@@ -68,7 +70,6 @@ final class StreamsGroup implements Group {
     }
 
     private static final String PROTOCOL_TYPE = "streams";
-    private static final int EPOCHS_SINCE_COMMIT_VERSION = 9;
 
     private final String groupId;
     private final Supplier<TopicsView> topics;
@@ -82,11 +83,6 @@ final class StreamsGroup implements Group {
     // What is not in records.
 
     private @Nullable ConfiguredTopology configured;
-
-    /// The metadata that [Epochs#metadataHash] was compared with last, and its hash then.
-    private long checkedVersion = -1;
-
-    private long checkedHash;
 
     /// Who has the whole application stop, until no member is left.
     private @Nullable String shutdownRequester;
@@ -173,14 +169,9 @@ final class StreamsGroup implements Group {
         configured = value;
     }
 
-    /// Whether the group epoch is known to fit to this version of the topics.
-    boolean isChecked(long version) {
-        return checkedVersion == version && checkedHash == epochs().metadataHash();
-    }
-
-    void checked(long version, long metadataHash) {
-        checkedVersion = version;
-        checkedHash = metadataHash;
+    @Override
+    protected long metadataHash() {
+        return epochs().metadataHash();
     }
 
     // What members tell each other.
@@ -251,20 +242,7 @@ final class StreamsGroup implements Group {
 
     @Override
     public ErrorCode checkCommit(ClaimedMember who) {
-        boolean isNobody = who.generationOrEpoch() < 0 && isEmpty();
-        if (isNobody || (who.inTransaction() && !who.claimsMembership())) {
-            return ErrorCode.NONE;
-        }
-        StreamsMember member = member(who.memberId());
-        if (member == null) {
-            return ErrorCode.UNKNOWN_MEMBER_ID;
-        }
-        if (!who.inTransaction() && who.apiVersion() < EPOCHS_SINCE_COMMIT_VERSION) {
-            return ErrorCode.UNSUPPORTED_VERSION;
-        }
-        return who.generationOrEpoch() > member.epoch()
-                ? ErrorCode.STALE_MEMBER_EPOCH
-                : ErrorCode.NONE;
+        return OffsetChecks.checkCommit(this, who, member(who.memberId()));
     }
 
     /// A member that has not heard of its newest epoch may commit for tasks that it has had since.
@@ -284,33 +262,17 @@ final class StreamsGroup implements Group {
         CurrentTasks current = member.current();
         Integer since = current.assigned().active().get(task);
         since = since == null ? current.revoking().active().get(task) : since;
-        return since == null || who.generationOrEpoch() < since
-                ? ErrorCode.STALE_MEMBER_EPOCH
-                : ErrorCode.NONE;
+        return OffsetChecks.checkOldEpoch(who, member, since);
     }
 
     @Override
     public ErrorCode checkFetch(ClaimedMember who) {
-        if (who.memberId() == null && who.generationOrEpoch() < 0) {
-            return ErrorCode.NONE;
-        }
-        StreamsMember member = member(who.memberId());
-        if (member == null) {
-            return ErrorCode.UNKNOWN_MEMBER_ID;
-        }
-        return who.generationOrEpoch() == member.epoch()
-                ? ErrorCode.NONE
-                : ErrorCode.STALE_MEMBER_EPOCH;
+        return OffsetChecks.checkFetch(who, member(who.memberId()));
     }
 
     @Override
     public ErrorCode checkOffsetDelete() {
         return ErrorCode.NONE;
-    }
-
-    @Override
-    public ErrorCode checkDelete() {
-        return isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     }
 
     @Override
@@ -331,7 +293,7 @@ final class StreamsGroup implements Group {
 
     @Override
     public void onDelete(CoordinatorResult result) {
-        members().forEach(member -> Timers.cancel(groupId, member.memberId(), result));
+        members().forEach(member -> MemberTimers.cancel(this, member.memberId(), result));
         delays.cancel(groupId, result);
     }
 

@@ -3,7 +3,10 @@ package dev.odradek.groups.streams;
 import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
-import dev.odradek.groups.heartbeat.Refusal;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberEpochs;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
@@ -23,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// Source of checks, errors and messages: Kafka 4.3.1 GroupMetadataManager,
 /// GroupCoordinatorService.
 public final class StreamsGroupHeartbeat {
-    private static final int JOINING = 0;
 
     private final GroupDirectory directory;
     private final StreamsGroupStore store;
@@ -55,17 +57,17 @@ public final class StreamsGroupHeartbeat {
 
     /// Finds what is wrong with a request whoever coordinates the group.
     ///
-    /// @return the refusal; null when the coordinator may decide
+    /// @return the rejection; null when the coordinator may decide
     public static @Nullable StreamsGroupHeartbeatResponse checkRequest(
             StreamsGroupHeartbeatRequest request) {
-        Refusal refusal = HeartbeatChecks.check(request);
-        return refusal == null ? null : refused(refusal);
+        HeartbeatError rejection = HeartbeatChecks.check(request);
+        return rejection == null ? null : rejected(rejection);
     }
 
-    private static StreamsGroupHeartbeatResponse refused(Refusal refusal) {
+    private static StreamsGroupHeartbeatResponse rejected(HeartbeatError rejection) {
         return new StreamsGroupHeartbeatResponse()
-                .errorCode(refusal.error().code())
-                .errorMessage(refusal.message());
+                .errorCode(rejection.error().code())
+                .errorMessage(rejection.message());
     }
 
     /// @param q that [#checkRequest] has nothing against
@@ -75,17 +77,17 @@ public final class StreamsGroupHeartbeat {
             ResponseFuture<StreamsGroupHeartbeatResponse> future,
             CoordinatorResult result) {
         Group known = directory.get(q.groupId());
-        if (q.memberEpoch() < JOINING) {
+        if (q.memberEpoch() < MemberEpochs.JOINING) {
             result.complete(future, leave(known, q, result));
             return;
         }
-        Refusal refusal = checkGroup(known, q);
+        HeartbeatError rejection = checkGroup(known, q);
         StreamsGroup group =
                 known instanceof StreamsGroup streams ? streams : store.unlisted(q.groupId());
         StreamsMember member = group.member(q.memberId());
-        refusal = refusal == null ? checkMember(member, q) : refusal;
-        if (refusal != null) {
-            result.complete(future, refused(refusal));
+        rejection = rejection == null ? checkMember(member, q) : rejection;
+        if (rejection != null) {
+            result.complete(future, rejected(rejection));
             return;
         }
         var report =
@@ -97,9 +99,9 @@ public final class StreamsGroupHeartbeat {
                         settings.of(q.groupId()),
                         topics.get(),
                         delays);
-        refusal = report.decide(result);
-        if (refusal != null) {
-            result.complete(future, refused(refusal));
+        rejection = report.decide(result);
+        if (rejection != null) {
+            result.complete(future, rejected(rejection));
             return;
         }
         if (known instanceof ClassicGroup classic) {
@@ -110,7 +112,8 @@ public final class StreamsGroupHeartbeat {
         if (report.isRebalance()) {
             onRebalance.run();
         }
-        Timers.awaitHeartbeat(q.groupId(), q.memberId(), settings, result);
+        MemberTimers.awaitHeartbeat(
+                group, q.memberId(), settings.of(q.groupId()).sessionTimeoutMs(), result);
         StreamsGroupHeartbeatResponse response = report.response();
         if (known != null) {
             response.endpointInformationEpoch(group.endpointsEpoch());
@@ -129,46 +132,32 @@ public final class StreamsGroupHeartbeat {
 
     // Who may.
 
-    private @Nullable Refusal checkGroup(@Nullable Group known, StreamsGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == JOINING;
+    private @Nullable HeartbeatError checkGroup(
+            @Nullable Group known, StreamsGroupHeartbeatRequest q) {
+        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof StreamsGroup group) {
             boolean isNew = joins && group.member(q.memberId()) == null;
             return !isNew || group.memberCount() < settings.maxSize()
                     ? null
-                    : new Refusal(
-                            ErrorCode.GROUP_MAX_SIZE_REACHED,
-                            "The streams group has reached its maximum capacity of "
-                                    + settings.maxSize()
-                                    + " members.");
+                    : HeartbeatError.groupFull(GroupType.STREAMS, settings.maxSize());
         } else if (joins && (known == null || (known instanceof ClassicGroup && known.isEmpty()))) {
             return null;
         }
-        return notFound(
-                known == null
-                        ? "Streams group " + q.groupId() + " not found."
-                        : "Group " + q.groupId() + " is not a streams group.");
+        return HeartbeatError.groupNotFound(GroupType.STREAMS, known, q.groupId());
     }
 
-    private static Refusal notFound(String message) {
-        return new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message);
-    }
-
-    private static Refusal unknown(StreamsGroupHeartbeatRequest q) {
-        return new Refusal(
-                ErrorCode.UNKNOWN_MEMBER_ID,
-                "Member " + q.memberId() + " is not a member of group " + q.groupId() + ".");
-    }
-
-    private static @Nullable Refusal checkMember(
+    private static @Nullable HeartbeatError checkMember(
             @Nullable StreamsMember member, StreamsGroupHeartbeatRequest q) {
         int received = q.memberEpoch();
         if (member == null) {
-            return received == JOINING ? null : unknown(q);
+            return received == MemberEpochs.JOINING
+                    ? null
+                    : HeartbeatError.unknownMember(q.groupId(), q.memberId());
         }
         CurrentTasks current = member.current();
         Tasks owned = MemberReport.owned(q);
         if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
-            return new Refusal(
+            return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
                     "The streams group member is in a unknown state. The member must abandon all"
                             + " its tasks and rejoin.");
@@ -178,20 +167,12 @@ public final class StreamsGroupHeartbeat {
                 received == current.previousEpoch()
                         && owned != null
                         && owned.areWithin(current.assigned());
-        if (received == JOINING
+        if (received == MemberEpochs.JOINING
                 || received == current.epoch()
                 || (received < current.epoch() && missedOne)) {
             return null;
         }
-        return new Refusal(
-                ErrorCode.FENCED_MEMBER_EPOCH,
-                "The streams group member has a "
-                        + (received > current.epoch() ? "greater" : "smaller")
-                        + " member epoch ("
-                        + received
-                        + ") than the one known by the group coordinator ("
-                        + current.epoch()
-                        + "). The member must abandon all its partitions and rejoin.");
+        return HeartbeatError.fencedEpoch(GroupType.STREAMS, received, current.epoch());
     }
 
     // Members whose topics are missing.
@@ -238,20 +219,15 @@ public final class StreamsGroupHeartbeat {
     private StreamsGroupHeartbeatResponse leave(
             @Nullable Group known, StreamsGroupHeartbeatRequest q, CoordinatorResult result) {
         if (!(known instanceof StreamsGroup group)) {
-            return refused(
-                    notFound(
-                            "Group "
-                                    + q.groupId()
-                                    + (known == null
-                                            ? " not found."
-                                            : " is not a streams group.")));
+            return rejected(
+                    HeartbeatError.groupNotFoundOnLeave(GroupType.STREAMS, known, q.groupId()));
         }
         if (q.shutdownApplication()) {
             group.requestShutdown(q.memberId());
         }
         StreamsMember member = group.member(q.memberId());
         if (member == null) {
-            return refused(unknown(q));
+            return rejected(HeartbeatError.unknownMember(q.groupId(), q.memberId()));
         }
         members.remove(group, member, result);
         return new StreamsGroupHeartbeatResponse()

@@ -3,13 +3,14 @@ package dev.odradek.groups.streams;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
+import dev.odradek.groups.heartbeat.MemberTimer;
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.UndoLog;
 import java.util.ArrayList;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The streams groups of a shard: a class for each API, and what records and timers mean.
 @OwnedBy("coordinator queue")
@@ -85,53 +86,19 @@ public final class StreamsGroups {
         }
     }
 
-    public void onTimer(StreamsTimer timer, CoordinatorResult result) {
+    public void onTimer(MemberTimer timer, CoordinatorResult result) {
         StreamsGroup group = store.get(timer.groupId());
-        if (timer instanceof StreamsTimer.InitialDelay) {
-            delays.onTimer(timer.groupId());
-        }
-        if (group == null) {
-            return;
-        }
-        switch (timer) {
-            case StreamsTimer.InitialDelay _ -> assign(group, result);
-            case StreamsTimer.Session session ->
-                    remove(
-                            group,
-                            group.member(session.memberId()),
-                            "nothing was heard of it in its session timeout",
-                            result);
-            case StreamsTimer.Revocation revocation -> {
-                StreamsMember member = group.member(revocation.memberId());
-                if (member != null && member.current().state() == MemberState.UNREVOKED_TASKS) {
-                    remove(
-                            group,
-                            member,
-                            "it did not give up its tasks within "
-                                    + member.profile().rebalanceTimeoutMs()
-                                    + " ms",
-                            result);
-                }
-            }
+        StreamsMember member = group == null ? null : group.member(timer.memberId());
+        if (group != null && member != null && MemberTimers.expire(timer, member, result)) {
+            members.remove(group, member, result);
         }
     }
 
-    private void remove(
-            StreamsGroup group,
-            @Nullable StreamsMember member,
-            String reason,
-            CoordinatorResult result) {
-        if (member != null) {
-            result.tell(
-                    "Group "
-                            + group.groupId()
-                            + " lost member "
-                            + member.memberId()
-                            + " at "
-                            + member.profile().clientHost()
-                            + ": "
-                            + reason);
-            members.remove(group, member, result);
+    public void onTimer(InitialDelayTimer timer, CoordinatorResult result) {
+        delays.onTimer(timer.groupId());
+        StreamsGroup group = store.get(timer.groupId());
+        if (group != null) {
+            assign(group, result);
         }
     }
 

@@ -1,7 +1,10 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.groups.heartbeat.HeartbeatMember;
+
 /// A member of a streams group: one thread of a Streams client.
-record StreamsMember(String memberId, MemberProfile profile, CurrentTasks current) {
+record StreamsMember(String memberId, MemberProfile profile, CurrentTasks current)
+        implements HeartbeatMember {
     static StreamsMember unknown(String memberId) {
         return new StreamsMember(memberId, MemberProfile.UNKNOWN, CurrentTasks.NOTHING);
     }
@@ -14,11 +17,27 @@ record StreamsMember(String memberId, MemberProfile profile, CurrentTasks curren
         return new StreamsMember(memberId, profile, newCurrent);
     }
 
-    int epoch() {
+    @Override
+    public int epoch() {
         return current.epoch();
     }
 
     String processId() {
         return profile.processId();
+    }
+
+    @Override
+    public String clientHost() {
+        return profile.clientHost();
+    }
+
+    @Override
+    public int rebalanceTimeoutMs() {
+        return profile.rebalanceTimeoutMs();
+    }
+
+    @Override
+    public boolean isRevoking() {
+        return current.state() == MemberState.UNREVOKED_TASKS;
     }
 }

@@ -1,5 +1,6 @@
 package dev.odradek.groups.streams;
 
+import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 
@@ -36,7 +37,7 @@ final class StreamsMembers {
             // No timestamp, so that the next member does not wait for the assignment interval.
             result.append(StreamsRecords.assignmentEpoch(groupId, epochs.group() + 1, 0));
         }
-        Timers.cancel(groupId, member.memberId(), result);
+        MemberTimers.cancel(group, member.memberId(), result);
     }
 
     /// Starts the timers of all members, as after a load.
@@ -44,8 +45,9 @@ final class StreamsMembers {
         StreamsGroup group = store.get(groupId);
         if (group != null) {
             for (StreamsMember member : group.members()) {
-                Timers.awaitHeartbeat(groupId, member.memberId(), settings, result);
-                Timers.awaitRevocation(groupId, member, result);
+                MemberTimers.awaitHeartbeat(
+                        group, member.memberId(), settings.of(groupId).sessionTimeoutMs(), result);
+                MemberTimers.awaitRevocation(group, member, result);
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.consumer.ConsumerGroupSettings;
+import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ final class TargetTasks {
 
     /// Whether there may be a new one: the last one was not a moment ago.
     static boolean isTime(StreamsGroup group, int intervalMs, long nowMs) {
-        return ConsumerGroupSettings.Times.isTime(group.epochs().assignedAtMs(), intervalMs, nowMs);
+        return HeartbeatTimes.mayAssign(group.epochs().assignedAtMs(), intervalMs, nowMs);
     }
 
     /// Assigns all tasks anew; nobody has any while topics are missing.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.GroupScenario.Reply;
 import dev.odradek.groups.ScenarioShareStates;
+import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -202,7 +203,7 @@ class ShareGroupScheduleTest {
                 ask(
                         new ShareGroupHeartbeatRequest()
                                 .memberId(member.memberId)
-                                .memberEpoch(ShareMember.LEAVING));
+                                .memberEpoch(MemberEpochs.LEAVING));
             }
             member.startOver();
         }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
 import dev.odradek.groups.ScenarioShareStates;
-import dev.odradek.groups.consumer.ConsumerGroup;
 import dev.odradek.groups.consumer.KafkaShard;
 import dev.odradek.groups.consumer.MemberIds;
 import dev.odradek.groups.consumer.MigrationPolicy;
+import dev.odradek.groups.heartbeat.GroupEpochs;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
@@ -220,8 +220,7 @@ class ShareGroupsAgreeWithKafkaTest {
         /// Kafka gives consecutive resets the same state epoch.
         private void raiseKafkasEpoch() {
             var epochs =
-                    (ConsumerGroup.Epochs)
-                            Objects.requireNonNull(theirs.state(kafka.log()).get("epochs"));
+                    (GroupEpochs) Objects.requireNonNull(theirs.state(kafka.log()).get("epochs"));
             var record =
                     GroupCoordinatorRecordHelpers.newShareGroupEpochRecord(
                             "g", epochs.group() + 1, epochs.metadataHash());

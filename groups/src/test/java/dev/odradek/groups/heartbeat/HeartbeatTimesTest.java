@@ -1,11 +1,11 @@
-package dev.odradek.groups.consumer;
+package dev.odradek.groups.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ConsumerGroupSettingsTest {
+class HeartbeatTimesTest {
     private static final int INTERVAL_MS = 100;
 
     @ParameterizedTest
@@ -18,7 +18,7 @@ class ConsumerGroupSettingsTest {
                     the clock went back,  1000,   999, true
                     """)
     void anAssignmentFollowsAnother(String when, long assignedAtMs, long nowMs, boolean isTime) {
-        assertThat(ConsumerGroupSettings.Times.isTime(assignedAtMs, INTERVAL_MS, nowMs))
+        assertThat(HeartbeatTimes.mayAssign(assignedAtMs, INTERVAL_MS, nowMs))
                 .as(when)
                 .isEqualTo(isTime);
     }

@@ -1,0 +1,84 @@
+package dev.odradek.groups.heartbeat;
+
+import dev.odradek.groups.directory.Group;
+import dev.odradek.groups.directory.GroupType;
+import dev.odradek.wire.ErrorCode;
+import org.jspecify.annotations.Nullable;
+
+/// The error with which a heartbeat is rejected. Source of the messages: Kafka 4.3.1
+/// GroupMetadataManager.
+///
+/// @param message for the client's log
+public record HeartbeatError(ErrorCode error, String message) {
+    /// The group of a member that is not joining does not exist, or has another type.
+    ///
+    /// @param known the group with that id; null if there is none
+    public static HeartbeatError groupNotFound(
+            GroupType type, @Nullable Group known, String groupId) {
+        if (known != null) {
+            return wrongType(type, groupId);
+        }
+        String name = type.wireName();
+        return new HeartbeatError(
+                ErrorCode.GROUP_ID_NOT_FOUND,
+                Character.toUpperCase(name.charAt(0))
+                        + name.substring(1)
+                        + " group "
+                        + groupId
+                        + " not found.");
+    }
+
+    /// As [#groupNotFound], in Kafka's wording for a member that leaves.
+    public static HeartbeatError groupNotFoundOnLeave(
+            GroupType type, @Nullable Group known, String groupId) {
+        return known != null
+                ? wrongType(type, groupId)
+                : new HeartbeatError(
+                        ErrorCode.GROUP_ID_NOT_FOUND, "Group " + groupId + " not found.");
+    }
+
+    public static HeartbeatError wrongType(GroupType type, String groupId) {
+        return new HeartbeatError(
+                ErrorCode.GROUP_ID_NOT_FOUND,
+                "Group " + groupId + " is not a " + type.wireName() + " group.");
+    }
+
+    public static HeartbeatError unknownMember(String groupId, String memberId) {
+        return new HeartbeatError(
+                ErrorCode.UNKNOWN_MEMBER_ID,
+                "Member " + memberId + " is not a member of group " + groupId + ".");
+    }
+
+    public static HeartbeatError groupFull(GroupType type, int maxSize) {
+        return new HeartbeatError(
+                ErrorCode.GROUP_MAX_SIZE_REACHED,
+                "The "
+                        + type.wireName()
+                        + " group has reached its maximum capacity of "
+                        + maxSize
+                        + " members.");
+    }
+
+    /// The member's epoch differs from the one that the coordinator knows.
+    public static HeartbeatError fencedEpoch(GroupType type, int received, int known) {
+        return fencedEpoch(type, received, known, "");
+    }
+
+    /// @param detail continues the first sentence of the message
+    public static HeartbeatError fencedEpoch(
+            GroupType type, int received, int known, String detail) {
+        return new HeartbeatError(
+                ErrorCode.FENCED_MEMBER_EPOCH,
+                "The "
+                        + type.wireName()
+                        + " group member has a "
+                        + (received > known ? "greater" : "smaller")
+                        + " member epoch ("
+                        + received
+                        + ") than the one known by the group coordinator ("
+                        + known
+                        + ")"
+                        + detail
+                        + ". The member must abandon all its partitions and rejoin.");
+    }
+}

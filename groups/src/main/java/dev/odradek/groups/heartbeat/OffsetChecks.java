@@ -1,0 +1,61 @@
+package dev.odradek.groups.heartbeat;
+
+import dev.odradek.groups.directory.ClaimedMember;
+import dev.odradek.groups.directory.Group;
+import dev.odradek.wire.ErrorCode;
+import org.jspecify.annotations.Nullable;
+
+/// Validates the member and epoch of an offset commit or fetch, for consumer and streams groups.
+/// Each check returns [ErrorCode#NONE] if the request may proceed.
+///
+/// Source: Kafka 4.3.1 ConsumerGroup, StreamsGroup; KIP-1251.
+public final class OffsetChecks {
+    /// The first version of OffsetCommit that carries a member epoch.
+    private static final int EPOCHS_SINCE_COMMIT_VERSION = 9;
+
+    private OffsetChecks() {}
+
+    /// @param member the one that `who` names; null if the group has none
+    public static ErrorCode checkCommit(
+            Group group, ClaimedMember who, @Nullable HeartbeatMember member) {
+        boolean isStandalone = who.generationOrEpoch() < 0 && group.isEmpty();
+        if (isStandalone || (who.inTransaction() && !who.claimsMembership())) {
+            return ErrorCode.NONE;
+        }
+        if (member == null) {
+            return ErrorCode.UNKNOWN_MEMBER_ID;
+        }
+        if (!who.inTransaction()
+                && !member.speaksClassic()
+                && who.apiVersion() < EPOCHS_SINCE_COMMIT_VERSION) {
+            return ErrorCode.UNSUPPORTED_VERSION;
+        }
+        return who.generationOrEpoch() > member.epoch() ? stale(member) : ErrorCode.NONE;
+    }
+
+    /// Checks one partition of a commit with an old epoch. The member may commit for a partition
+    /// that it has owned since that epoch.
+    ///
+    /// @param assignedEpoch the epoch in which it got the partition; null if it does not own it
+    public static ErrorCode checkOldEpoch(
+            ClaimedMember who, HeartbeatMember member, @Nullable Integer assignedEpoch) {
+        return assignedEpoch == null || who.generationOrEpoch() < assignedEpoch
+                ? stale(member)
+                : ErrorCode.NONE;
+    }
+
+    /// @param member the one that `who` names; null if the group has none
+    public static ErrorCode checkFetch(ClaimedMember who, @Nullable HeartbeatMember member) {
+        if (who.memberId() == null && who.generationOrEpoch() < 0) {
+            return ErrorCode.NONE;
+        }
+        if (member == null) {
+            return ErrorCode.UNKNOWN_MEMBER_ID;
+        }
+        return who.generationOrEpoch() == member.epoch() ? ErrorCode.NONE : stale(member);
+    }
+
+    private static ErrorCode stale(HeartbeatMember member) {
+        return member.speaksClassic() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
+    }
+}
