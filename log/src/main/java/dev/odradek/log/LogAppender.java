@@ -156,7 +156,7 @@ final class LogAppender {
         }
         // A full disk must leave the old segment as it is: what may fail comes first.
         tornTail.cut();
-        end.segment().make();
+        end.segment().file().ensureCreated();
         end.segment().writeForClose();
         Segment segment = newSegment(baseOffset);
         end.segment().seal();
@@ -191,7 +191,7 @@ final class LogAppender {
                         config.randomJitterMs(environment.random()),
                         environment.clock().wallMs());
         try {
-            segment.create();
+            segment.file().create();
         } catch (IOException e) {
             // It must not lie between segments that come later.
             try {
@@ -202,7 +202,7 @@ final class LogAppender {
             throw e;
         }
         if (config.preallocate()) {
-            segment.reserve(config.segmentBytes());
+            segment.file().reserve(config.segmentBytes());
         }
         return segment;
     }

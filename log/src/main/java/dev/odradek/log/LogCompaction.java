@@ -106,7 +106,7 @@ final class LogCompaction implements CleanableLog {
                         state.directory,
                         baseOffset,
                         state.environment.clock().wallMs());
-        cleaned.create();
+        cleaned.file().create();
         return cleaned;
     }
 
@@ -143,11 +143,11 @@ final class LogCompaction implements CleanableLog {
     /// From when this succeeds the new segment counts.
     private void makeSwap(Segment cleaned) throws IOException {
         try {
-            cleaned.changeSuffix(Suffix.SWAP);
+            cleaned.file().changeSuffix(Suffix.SWAP);
             disk.syncDirectory(state.directory);
         } catch (IOException e) {
             try {
-                cleaned.deleteUnused();
+                cleaned.file().deleteUnused();
                 disk.syncDirectory(state.directory);
             } catch (IOException undoFailure) {
                 // The next start may swap it in: nothing may be written until then.
@@ -172,7 +172,7 @@ final class LogCompaction implements CleanableLog {
         disk.syncDirectory(state.directory);
         state.lock.lock();
         try {
-            cleaned.changeSuffix(Suffix.NONE);
+            cleaned.file().changeSuffix(Suffix.NONE);
         } finally {
             state.lock.unlock();
         }

@@ -318,7 +318,7 @@ final class LogFlush {
             }
             noteBeginning();
             Segment active = segments.active();
-            long newest = active.isMade() ? active.baseOffset() : NO_NAME;
+            long newest = active.file().isCreated() ? active.baseOffset() : NO_NAME;
             return new Round(offset, dirty, newest, state.truncations);
         } finally {
             state.lock.unlock();

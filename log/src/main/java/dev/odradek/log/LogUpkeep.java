@@ -6,6 +6,7 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.recover.LogSummary;
 import dev.odradek.log.segment.PartitionDirectoryName;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.log.segment.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -368,7 +369,7 @@ public final class LogUpkeep {
         for (Segment segment : state.segments.all()) {
             // A read that comes late must not find what another log has under the same name.
             segment.retire();
-            segment.forgetHandles();
+            segment.file().forgetHandles();
         }
     }
 
@@ -392,7 +393,7 @@ public final class LogUpkeep {
     public LogSummary summarize() throws IOException {
         var segments = new ArrayList<SegmentSummary>();
         for (Segment segment : state.segments.all()) {
-            segments.add(segment.summary());
+            segments.add(SegmentRecovery.summarize(segment));
         }
         return new LogSummary(
                 state.topicPartition,

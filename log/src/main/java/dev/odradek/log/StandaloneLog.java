@@ -40,7 +40,7 @@ public final class StandaloneLog {
                                 environment.clock().wallMs(),
                                 () -> config.segments().randomJitterMs(environment.random()),
                                 () -> {}));
-        recovered.segments().getLast().make();
+        recovered.segments().getLast().file().ensureCreated();
         Uuid found = PartitionMetadata.read(environment.disk(), directory);
         if (found == null) {
             PartitionMetadata.write(environment.disk(), directory, topicId);

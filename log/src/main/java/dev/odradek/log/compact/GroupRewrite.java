@@ -147,8 +147,8 @@ final class GroupRewrite implements AutoCloseable {
     Segment finish() throws IOException {
         cleaned.seal();
         cleaned.force();
-        cleaned.lastModifiedMs(group.getLast().lastModifiedMs());
-        cleaned.forceNames();
+        cleaned.file().setLastModifiedMs(group.getLast().lastModifiedMs());
+        cleaned.file().forceNames();
         stats.segmentsMade++;
         return cleaned;
     }
@@ -170,7 +170,7 @@ final class GroupRewrite implements AutoCloseable {
         }
         output.release();
         if (!handedOver) {
-            cleaned.deleteUnused();
+            cleaned.file().deleteUnused();
         }
     }
 }

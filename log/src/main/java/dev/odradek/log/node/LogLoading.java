@@ -318,8 +318,8 @@ final class LogLoading {
     private static void setSpaceAside(RecoveredLog log, LogConfig config) throws IOException {
         Segment active = log.segments().getLast();
         if (config.segments().preallocate() && active.sizeBytes() == 0) {
-            active.make();
-            active.reserve(config.segments().segmentBytes());
+            active.file().ensureCreated();
+            active.file().reserve(config.segments().segmentBytes());
         }
     }
 

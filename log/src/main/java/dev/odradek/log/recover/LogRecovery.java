@@ -17,6 +17,7 @@ import dev.odradek.log.segment.BatchFileScan;
 import dev.odradek.log.segment.Segment;
 import dev.odradek.log.segment.SegmentFiles;
 import dev.odradek.log.segment.SegmentFiles.Kind;
+import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.wire.record.BatchLayout;
 import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
@@ -81,7 +82,7 @@ public final class LogRecovery {
     public static RecoveredLog fresh(RecoveryRequest request) {
         var recovery = new LogRecovery(request);
         Segment empty = recovery.newSegment(0);
-        empty.createLater();
+        empty.file().createLater();
         return new RecoveredLog(
                 List.of(empty), recovery.producers, LeaderEpochs.EMPTY, 0, 0, 0, 0, 0, false);
     }
@@ -235,7 +236,7 @@ public final class LogRecovery {
 
     private void openTrusted(Segment segment, boolean last) throws IOException {
         try {
-            segment.open();
+            SegmentRecovery.open(segment);
             if (last) {
                 segment.offsetIndex().loadTail();
                 trustedEndOffset = segment.readNextOffset();
@@ -262,7 +263,7 @@ public final class LogRecovery {
         if (cuts) {
             producers.snapshot(trust == Trust.FLUSHED);
         }
-        segment.startRebuild(!last);
+        SegmentRecovery.startRebuild(segment, !last);
         FileLease lease = request.handles().leaseExisting(segment.logFile());
         long fileBytes;
         String verdict;
@@ -304,7 +305,7 @@ public final class LogRecovery {
                             verdict,
                             producers.endOffset());
                 }
-                segment.cutUnindexed();
+                SegmentRecovery.cutUnindexed(segment);
             } else {
                 log.error(
                         "{} is damaged at byte {} ({}): {} bytes of it cannot be served",
@@ -315,7 +316,7 @@ public final class LogRecovery {
             }
         }
         if (!last) {
-            segment.commitRebuild();
+            SegmentRecovery.commitRebuild(segment);
         }
         return unsound;
     }
@@ -443,9 +444,9 @@ public final class LogRecovery {
         segments.clear();
         Segment empty = newSegment(offset);
         if (wasEmpty && offset == 0) {
-            empty.createLater();
+            empty.file().createLater();
         } else {
-            empty.create();
+            empty.file().create();
         }
         segments.add(empty);
         producers.restartAt(offset);
@@ -457,7 +458,7 @@ public final class LogRecovery {
         for (Segment segment : dropped) {
             log.info("Deleted {}, which is behind the end of the log", segment.logFile());
             segment.retire();
-            segment.forgetHandles();
+            segment.file().forgetHandles();
             for (Kind kind : Kind.values()) {
                 if (kind != Kind.PRODUCER_SNAPSHOT) {
                     disk.delete(SegmentFiles.path(directory, segment.baseOffset(), kind));
@@ -520,7 +521,7 @@ public final class LogRecovery {
                         e.getMessage());
             }
         }
-        segment.forceAgain(offset);
+        SegmentRecovery.forceAgain(segment, offset);
     }
 
     private void forceFrom(long offset) throws IOException {

@@ -3,6 +3,7 @@ package dev.odradek.log.recover;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.Segment;
+import dev.odradek.log.segment.SegmentRecovery;
 import dev.odradek.log.segment.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -37,7 +38,8 @@ public final class SummarizedLog {
                                 each.baseOffset(),
                                 request.rollJitterMs().getAsLong(),
                                 request.nowMs());
-                if (!segment.resume(each, segments.size() == summaries.size() - 1)) {
+                if (!SegmentRecovery.resume(
+                        segment, each, segments.size() == summaries.size() - 1)) {
                     return null;
                 }
                 segments.add(segment);

@@ -59,7 +59,7 @@ final class BatchSearch {
     static long nextOffset(Segment segment) throws IOException {
         long next = segment.baseOffset();
         OffsetIndex.Entry entry = segment.offsetIndex().floor(Long.MAX_VALUE);
-        FileLease lease = segment.lease();
+        FileLease lease = segment.file().lease();
         try (var scan = scan(lease, entry.position(), segment.sizeBytes())) {
             boolean isTrue = true;
             while (scan.next()) {

@@ -1,5 +1,6 @@
-/// Segment files: the grammar of their names, appending, finding positions, walking batches, and
-/// when to roll. Owns the .log files.
+/// Log segments. [Segment] appends, finds and truncates batches, and decides when to roll; its
+/// [BatchFile] and [SegmentIndexes] hold the data; [SegmentRecovery] restores it at startup.
+/// [SegmentFiles] and [PartitionDirectoryName] define the file names. Owns the .log files.
 ///
 /// Threads: one writer at a time (the log's lock); reads from any thread, without a lock.
 @NullMarked

@@ -1,0 +1,166 @@
+package dev.odradek.log.segment;
+
+import dev.odradek.base.check.Invariant;
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.FileLease;
+import dev.odradek.log.segment.SegmentFiles.Suffix;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The `.log` file of a [Segment]: creates, writes, forces, renames and deletes it. Renames and
+/// deletions include the index files. The segment knows how many of the file's bytes are valid.
+public final class BatchFile {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.segment.Segment");
+
+    private final SegmentPaths paths;
+    private boolean isPreallocated;
+
+    /// Whether the file does not exist yet, and the first write creates it.
+    private volatile boolean isDeferred;
+
+    BatchFile(SegmentPaths paths) {
+        this.paths = paths;
+    }
+
+    SegmentPaths paths() {
+        return paths;
+    }
+
+    Disk disk() {
+        return paths.handles().disk();
+    }
+
+    /// Leases the file, whether or not its segment is part of the log.
+    FileLease lease() throws IOException {
+        return paths.handles().leaseExisting(paths.log());
+    }
+
+    /// Creates an empty file, after deleting any files that a crash left under the segment's names.
+    public void create() throws IOException {
+        paths.delete(paths.suffix());
+        paths.handles().lease(paths.log()).release();
+    }
+
+    /// Defers the creation to the first write. None of the segment's files may exist, and until
+    /// then it is the only segment of its log.
+    public void createLater() {
+        isDeferred = true;
+    }
+
+    /// False from [#createLater] until the file is created.
+    public boolean isCreated() {
+        return !isDeferred;
+    }
+
+    /// Creates the file now if [#createLater] has deferred it.
+    public void ensureCreated() throws IOException {
+        if (isDeferred) {
+            forgetHandles();
+            paths.handles().lease(paths.log()).release();
+            isDeferred = false;
+        }
+    }
+
+    /// Reserves disk space for future batches (`preallocate`), if the disk can. The length of the
+    /// file stays that of its batches, so readers never see the reserved space.
+    public void reserve(int bytes) {
+        isPreallocated = disk().reserve(paths.log(), bytes);
+        if (!isPreallocated) {
+            log.debug("Could not preallocate space for {}", paths.log());
+        }
+    }
+
+    /// Releases the reserved space after the first `sizeBytes`.
+    void releaseReserve(int sizeBytes) {
+        if (!isPreallocated) {
+            return;
+        }
+        isPreallocated = false;
+        try {
+            disk().releaseReserve(paths.log(), sizeBytes);
+        } catch (IOException e) {
+            // No record is lost, and the space is freed when the segment is deleted.
+            log.warn(
+                    "Could not release the preallocated space of {}: {}",
+                    paths.log(),
+                    e.toString());
+        }
+    }
+
+    /// Creates the file if necessary, and caches its path for the writes that follow.
+    void prepareWrite() throws IOException {
+        ensureCreated();
+        paths.cacheLog();
+    }
+
+    /// Writes the readable bytes of `records` at `position`, without moving the buffer's indices.
+    void write(ByteBuf records, int position) throws IOException {
+        FileLease lease = lease();
+        try {
+            int index = records.readerIndex();
+            int bytes = records.readableBytes();
+            if (records.nioBufferCount() == 1) {
+                lease.file().write(records.nioBuffer(index, bytes), position);
+            } else {
+                ByteBuffer[] parts = records.nioBuffers(index, bytes);
+                lease.file().write(parts, position);
+            }
+        } finally {
+            lease.release();
+        }
+    }
+
+    /// @return the number of bytes cut off
+    long truncate(int sizeBytes) throws IOException {
+        FileLease lease = lease();
+        try {
+            long cut = lease.file().sizeBytes() - sizeBytes;
+            lease.file().truncate(sizeBytes);
+            return cut;
+        } finally {
+            lease.release();
+        }
+    }
+
+    /// Makes the batches and the length of the file durable.
+    void force() throws IOException {
+        FileLease lease = lease();
+        try {
+            lease.file().force(true);
+        } finally {
+            lease.release();
+        }
+    }
+
+    /// Makes the directory entries of the segment's files durable.
+    public void forceNames() throws IOException {
+        disk().syncDirectory(paths.directory());
+    }
+
+    /// Renames the segment's files. A concurrent reader may miss one, and finds it again once this
+    /// has returned. After a failure, any of them may have either name.
+    public void changeSuffix(Suffix to) throws IOException {
+        paths.rename(to);
+    }
+
+    /// Deletes the files of a cleaned segment that is not part of the log, under both temporary
+    /// suffixes.
+    public void deleteUnused() throws IOException {
+        Invariant.check(paths.suffix() != Suffix.NONE, "%s is part of the log", paths.log());
+        paths.delete(Suffix.SWAP);
+        paths.delete(Suffix.CLEANED);
+    }
+
+    /// Sets the modification time, to that of a file that this one replaces.
+    public void setLastModifiedMs(long wallMs) throws IOException {
+        disk().lastModifiedMs(paths.log(), wallMs);
+    }
+
+    /// Closes the cached handles of the segment's files.
+    public void forgetHandles() {
+        paths.forgetHandles();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.odradek.log.segment;
+
+import dev.odradek.log.index.CorruptIndexException;
+import dev.odradek.log.index.TimeIndex;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// Restores a [Segment] from its files at startup, in one of three ways: from the summary of a
+/// clean shutdown ([#resume]), from the ends of its indexes ([#open]), or by rebuilding the indexes
+/// from its batches ([#startRebuild]).
+public final class SegmentRecovery {
+    private SegmentRecovery() {}
+
+    /// Summarizes a segment whose files are closed, for [#resume].
+    public static SegmentSummary summarize(Segment segment) throws IOException {
+        BatchFile file = segment.file();
+        TimeIndex.Entry lastTime = segment.timeIndex().last();
+        return new SegmentSummary(
+                segment.baseOffset(),
+                file.isCreated() ? file.disk().stamp(segment.logFile()) : SegmentSummary.UNMADE,
+                segment.offsetIndex().count(),
+                segment.offsetIndex().lastOffset(),
+                segment.timeIndex().count(),
+                lastTime.timestampMs(),
+                lastTime.offset(),
+                segment.transactionIndex().count());
+    }
+
+    /// Restores the segment from `summary`, without opening any file.
+    ///
+    /// @param active whether it is the last segment of its log
+    /// @return false if the files differ from those that were summarized
+    /// @throws java.nio.file.NoSuchFileException if one of them is missing
+    public static boolean resume(Segment segment, SegmentSummary summary, boolean active)
+            throws IOException {
+        BatchFile file = segment.file();
+        if (summary.log().equals(SegmentSummary.UNMADE)) {
+            file.createLater();
+            return active;
+        }
+        if (!file.disk().stamp(segment.logFile()).equals(summary.log())
+                || !segment.indexes().resume(summary)) {
+            return false;
+        }
+        segment.reset(checkedSize(segment, summary.log().sizeBytes()));
+        return true;
+    }
+
+    /// Restores the segment from its files. Reads only the ends of the offset and time indexes.
+    ///
+    /// @throws CorruptIndexException if an index must be rebuilt
+    /// @throws java.nio.file.NoSuchFileException if an index is missing
+    public static void open(Segment segment) throws IOException {
+        int sizeBytes = checkedSize(segment, segment.file().disk().sizeBytes(segment.logFile()));
+        try {
+            segment.indexes().open(sizeBytes);
+        } finally {
+            // The size is valid even if the indexes are not.
+            segment.reset(sizeBytes);
+        }
+    }
+
+    /// Empties the indexes. The size is 0 until [Segment#indexed] is called for each batch.
+    ///
+    /// @param staged whether the old index files stay until [#commitRebuild]. Otherwise a crash
+    ///   leaves incomplete ones, so the next start must not trust this segment
+    public static void startRebuild(Segment segment, boolean staged) throws IOException {
+        if (staged) {
+            segment.file().paths().stageIndexes();
+        }
+        segment.indexes().clear();
+        segment.reset(0);
+    }
+
+    /// Ends a staged rebuild: the new indexes, once durable, replace the old ones.
+    public static void commitRebuild(Segment segment) throws IOException {
+        segment.seal();
+        segment.indexes().force();
+        segment.file().paths().commitIndexes();
+    }
+
+    /// Truncates the file after the last indexed batch.
+    public static void cutUnindexed(Segment segment) throws IOException {
+        segment.file().truncate(segment.sizeBytes());
+    }
+
+    /// As [Segment#force], where the device may have failed writes of an earlier process: the
+    /// cached pages of the indexes, and of the batches from `offset` on, are written again.
+    public static void forceAgain(Segment segment, long offset) throws IOException {
+        BatchFile file = segment.file();
+        if (!file.isCreated()) {
+            return;
+        }
+        long position = segment.positionOf(offset);
+        file.forgetHandles();
+        file.disk().forceAgain(segment.logFile(), position);
+        for (Path index : segment.indexes().files()) {
+            file.disk().forceAgain(index, 0);
+        }
+        segment.indexes().forced();
+    }
+
+    private static int checkedSize(Segment segment, long size) throws IOException {
+        if (size > Integer.MAX_VALUE) {
+            throw new IOException(
+                    segment.logFile() + " has " + size + " bytes, 2147483647 are the most");
+        }
+        return (int) size;
+    }
+}
