@@ -68,7 +68,7 @@ final class Acknowledgements {
     /// Where those of one partition go, or why they go nowhere.
     interface Target {
         void acknowledge(
-                Shared partition, List<Acknowledgement> batches, SharePartition.Answer answer);
+                Shared partition, List<Acknowledgement> batches, StateWriter.Callback answer);
     }
 
     /// Gives them to their partitions.
@@ -83,7 +83,7 @@ final class Acknowledgements {
             return;
         }
         given.forEach((partition, batches) -> {
-            SharePartition.Answer answer =
+            StateWriter.Callback answer =
                     (error, reason) -> {
                         boolean isLast;
                         synchronized (results) {
@@ -97,7 +97,7 @@ final class Acknowledgements {
             if (areValid(batches, version, isRenewal)) {
                 target.acknowledge(partition, batches, answer);
             } else {
-                answer.give(
+                answer.onResult(
                         ErrorCode.INVALID_REQUEST,
                         "The acknowledgements are not in order, or of an unknown type.");
             }

@@ -8,8 +8,6 @@ import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.WaitingRequests;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
-import dev.odradek.broker.share.SharePartition.ShareReader;
 import dev.odradek.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;

@@ -11,7 +11,6 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.WaitingRequests;
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
 import dev.odradek.broker.share.ShareSession.Shared;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
@@ -83,9 +82,6 @@ public final class ShareFetchService {
     public long sessionPartitions() {
         return sessions.partitions();
     }
-
-    // --- fetches
-    // -----------------------------------------------------------------------------------
 
     /// Starts to serve a fetch, with the acknowledgements that ride on it.
     ///
@@ -322,9 +318,6 @@ public final class ShareFetchService {
         return context.configs().apply(groupId);
     }
 
-    // --- acknowledgements
-    // --------------------------------------------------------------------------
-
     /// Starts to serve acknowledgements.
     ///
     /// @param answer takes the response, on any thread; as that of a fetch
@@ -379,9 +372,9 @@ public final class ShareFetchService {
                 refused = partition == null ? missing(wanted) : ErrorCode.NONE;
             }
             if (partition == null) {
-                answer.give(refused, null);
+                answer.onResult(refused, null);
             } else if (batches.isEmpty()) {
-                answer.give(ErrorCode.NONE, null);
+                answer.onResult(ErrorCode.NONE, null);
             } else {
                 partition.acknowledge(
                         memberId,
@@ -390,7 +383,7 @@ public final class ShareFetchService {
                             if (error == ErrorCode.NONE) {
                                 meters.onAcknowledged(batches);
                             }
-                            answer.give(error, reason);
+                            answer.onResult(error, reason);
                         });
             }
         };
@@ -403,9 +396,6 @@ public final class ShareFetchService {
                 ? error
                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
-
-    // --- sessions
-    // ----------------------------------------------------------------------------------
 
     /// @return false when there are too many
     private boolean open(
@@ -436,7 +426,7 @@ public final class ShareFetchService {
             }
         }
         if (!sessions.hasMembers(groupId)) {
-            partitions.endUnused(groupId);
+            partitions.closeWhenIdle(groupId);
         }
     }
 }

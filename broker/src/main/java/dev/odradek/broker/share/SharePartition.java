@@ -1,139 +1,88 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.base.check.GuardedBy;
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
-import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
-import dev.odradek.broker.share.InFlightRecords.Accepted;
-import dev.odradek.broker.share.InFlightRecords.Refused;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
-import dev.odradek.log.ReadBound;
+import dev.odradek.broker.share.Admission.Seen;
+import dev.odradek.broker.share.Admission.Turn;
+import dev.odradek.broker.share.Settlement.Accepted;
+import dev.odradek.broker.share.Settlement.Rejected;
+import dev.odradek.broker.share.StateWriter.Callback;
+import dev.odradek.broker.share.StateWriter.Write;
 import dev.odradek.wire.ErrorCode;
-import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
-import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// A partition that is led here, as one share group reads it.
+/// A partition that this broker leads, as one share group reads it.
 ///
 /// ```
-///   loading ---------> active ---------> ended
+///   Loading ---------> Active ---------> Closed
 ///            state is          led elsewhere, deleted, fenced by
-///            read              the share coordinator, or not used
+///            read              the share coordinator, or unused
 /// ```
 ///
-/// One fetch at a time has its turn to read. The others wait in the order in which they came, and
-/// the one whose turn has ended wakes the next, if there is anything left: so an append wakes one
-/// member of the group, not all.
-///
-/// One write of state is under way at a time. What changes meanwhile goes together with the next.
-@OwnedBy("its own monitor; nobody is told anything with it held")
+/// Its monitor guards the [InFlightRecords], the [TurnQueue], the [StateWriter], the [LockTimer]
+/// and the [StateVerifier]. Callbacks and requests run after the monitor is released.
+@OwnedBy("its own monitor")
 final class SharePartition implements PartitionListener {
-    private static final Logger log = LoggerFactory.getLogger(SharePartition.class);
-    private static final FailureLog failures = new FailureLog(log);
 
-    /// The state is verified if the share coordinator has not confirmed it for this long.
-    static final long VERIFY_INTERVAL_MS = 10_000;
+    private sealed interface State {}
+
+    private record Loading() implements State {}
+
+    private record Active(InFlightRecords records) implements State {}
+
+    private record Closed(ErrorCode error, boolean wasLoaded) implements State {}
 
     private final String groupId;
     private final Partition partition;
     private final int leaderEpoch;
     private final ShareContext context;
-    private final Consumer<SharePartition> onEnd;
-    private final ShareFetchMeters allMeters;
-    private final long madeNanos;
-    // Made with the first turn: of many partitions most are idle.
-    private @Nullable SharePartitionMeters meters;
+    private final Consumer<SharePartition> onClose;
+    private final StateVerifier verifier;
+    private final TurnQueue turns;
 
-    private @Nullable InFlightRecords records;
-    private StoredState stored = StoredState.NONE;
-    // Monotonic time of the last load, verification or successful write.
-    private volatile long confirmedMs;
-    private boolean isVerifying;
-    // Whether turns wait for the verification in flight.
-    private boolean isSuspended;
-    // Read without the monitor by those who only want to know whether to go on.
-    private volatile ErrorCode ended = ErrorCode.NONE;
+    @GuardedBy("this")
+    private final StateWriter writer;
 
-    private @Nullable ShareReader reading;
-    private final Map<ShareReader, Seen> waiting = new LinkedHashMap<>();
-    private volatile boolean isAwaited;
-    // Counts what makes records available, apart from the log's growth.
-    private long changes;
+    @GuardedBy("this")
+    private final LockTimer locks;
 
-    private final List<Unwritten> unwritten = new ArrayList<>();
-    private boolean isWriting;
-    // Whether it is to end after the reads and writes that are left.
+    @GuardedBy("this")
+    private final LazyPartitionMeters meters;
+
+    // Whether to close after the remaining reads and writes.
+    @GuardedBy("this")
     private boolean isUnused;
 
-    private @Nullable ScheduledTask expiry;
-    private long expiresAtMs;
+    // Written with the monitor, and also read without it.
+    private volatile State state = new Loading();
 
-    /// Who reads records of the partition for a member.
-    interface ShareReader {
-        /// It is this one's turn, until it calls [SharePartition#leave]. By any thread.
-        void onTurn(SharePartition from);
-    }
-
-    /// What comes of asking for a turn.
-    sealed interface Admission {}
-
-    enum NoTurn implements Admission {
-        NOTHING_TO_READ,
-        /// The state is not there, another reads, or no more records may be in flight.
-        CLOSED
-    }
-
-    /// A turn to read.
-    ///
-    /// @param offset where to read
-    /// @param bound up to where
-    /// @param inFlightUntil the last record that was handed out before
-    /// @param seen what there was
-    record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) implements Admission {}
-
-    /// What a reader knows of: it has nothing to gain before something has changed.
-    record Seen(long end, long changes) {
-        static final Seen NOTHING = new Seen(-1, -1);
-    }
-
-    /// Takes what has come of an acknowledgement.
-    interface Answer {
-        /// @param reason for people; null with [ErrorCode#NONE]
-        void give(ErrorCode error, @Nullable String reason);
-    }
-
-    /// @param isDone whether it holds, even if it cannot be written
-    private record Unwritten(StateChange change, boolean isDone, Answer answer) {}
-
-    /// @param onEnd told when it has ended, and must not be used any more
     SharePartition(
             String groupId,
             Partition partition,
             int leaderEpoch,
             ShareContext context,
             ShareFetchMeters allMeters,
-            Consumer<SharePartition> onEnd) {
+            Consumer<SharePartition> onClose) {
         this.groupId = groupId;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.context = context;
-        this.onEnd = onEnd;
-        this.allMeters = allMeters;
-        this.madeNanos = context.clock().nanoTime();
+        this.onClose = onClose;
+        this.meters = new LazyPartitionMeters(this, allMeters, context.clock());
+        this.verifier =
+                new StateVerifier(
+                        this, new StateLoader(this, leaderEpoch, context), context.clock());
+        this.turns = new TurnQueue(this, verifier, meters);
+        this.writer = new StateWriter(groupId, partition, leaderEpoch, context.states());
+        this.locks = new LockTimer(context, this::onExpiry);
     }
 
     String groupId() {
@@ -144,257 +93,284 @@ final class SharePartition implements PartitionListener {
         return partition;
     }
 
-    /// Why it cannot be used any more; NONE while it can, or is about to be.
-    ErrorCode ended() {
-        return ended;
+    /// Whether the state was loaded, even if it has been closed since.
+    boolean isLoaded() {
+        State now = state;
+        return now instanceof Active || (now instanceof Closed closed && closed.wasLoaded());
     }
 
-    /// Whether this broker still leads as it did.
+    /// The error with which it was closed; NONE while it is loading or active.
+    ErrorCode closeError() {
+        return state instanceof Closed(ErrorCode error, _) ? error : ErrorCode.NONE;
+    }
+
+    /// Whether this broker still leads the partition in the same epoch.
     boolean isLed() {
         return partition.leadership() instanceof Leadership.Leading leading
                 && leading.epoch() == leaderEpoch;
     }
 
-    private ShareFetchConfig config() {
+    /// The records in flight, to be used with the monitor; null unless it is active.
+    @Nullable InFlightRecords records() {
+        return state instanceof Active(var records) ? records : null;
+    }
+
+    ShareFetchConfig config() {
         return context.configs().apply(groupId);
     }
 
-    /// Of the records in flight; 0 while the state is loaded.
-    synchronized int count(ToIntFunction<InFlightRecords> counted) {
-        return records == null ? 0 : counted.applyAsInt(records);
-    }
-
-    /// With the monitor, before the end.
-    private SharePartitionMeters meters() {
-        if (meters == null) {
-            meters = new SharePartitionMeters(this, context.clock(), madeNanos);
-            allMeters.partitions().put(metersKey(), meters);
-        }
-        return meters;
-    }
-
-    private ShareFetchMeters.PartitionKey metersKey() {
-        return new ShareFetchMeters.PartitionKey(groupId, partition.topicPartition());
-    }
-
-    // --- the beginning
-    // -----------------------------------------------------------------------------
-
-    /// Has its state read.
+    /// Starts to load the state.
     void load() {
         partition.watch(this);
-        // A change before the watch was told to nobody.
+        // The leadership may have changed before the watch began.
         onChange();
-        if (ended == ErrorCode.NONE) {
-            new StateLoader(this, leaderEpoch, context).load(this::begin);
+        if (state instanceof Loading) {
+            new StateLoader(this, leaderEpoch, context).load(this::activate);
         }
     }
 
-    private void begin(ReadShareGroupStateResponse.PartitionResult read) {
-        ShareReader next;
+    private void activate(StoredState stored, InFlightRecords records) {
         synchronized (this) {
-            if (ended != ErrorCode.NONE) {
+            if (state instanceof Closed) {
                 return;
             }
-            try {
-                records = InFlightRecords.load(read.startOffset(), read.stateBatches());
-                allMeters.loads().recordMicrosSince(madeNanos);
-            } catch (IllegalArgumentException e) {
-                String what =
-                        "The state of %s for group %s makes no sense"
-                                .formatted(partition.topicPartition(), groupId);
-                failures.sayLine(
-                        what,
-                        what
-                                + ": "
-                                + e.getMessage()
-                                + ". Nothing is handed out before its offsets are reset.",
-                        e);
-                records = null;
-            }
-            stored = StoredState.of(read);
-            confirmedMs = context.clock().monotonicMs();
-            next = nextTurn();
+            state = new Active(records);
+            meters.onLoaded();
+            verifier.confirm(stored);
         }
-        if (records == null) {
-            end(ErrorCode.UNKNOWN_SERVER_ERROR);
-        }
-        wake(next);
+        wakeNext();
     }
 
-    /// Whether the state is loaded.
-    synchronized boolean isLoaded() {
-        return records != null;
-    }
-
-    /// Ends this share-partition if its state was reset or deleted since it was loaded. Leaders are
-    /// not notified of that, and a member that leaves the group can keep its session, and with it
-    /// the old state in memory. A write would be fenced, but an idle partition has none.
-    ///
-    /// @param isNewReader whether a session has added the partition. Then the state is verified
-    ///   before the next delivery; otherwise in the background, and only when that is due.
+    /// See [StateVerifier#verify].
     void verify(boolean isNewReader) {
-        if (!isNewReader && context.clock().monotonicMs() - confirmedMs < VERIFY_INTERVAL_MS) {
-            return;
-        }
-        StoredState expected;
-        synchronized (this) {
-            if (records == null || ended != ErrorCode.NONE) {
-                return;
-            }
-            isSuspended |= isNewReader;
-            if (isVerifying) {
-                return;
-            }
-            isVerifying = true;
-            expected = stored;
-        }
-        new StateLoader(this, leaderEpoch, context).read(read -> onVerified(expected, read));
+        verifier.verify(isNewReader);
     }
 
-    private void onVerified(
-            StoredState expected, ReadShareGroupStateResponse.PartitionResult read) {
-        ErrorCode error = ErrorCode.of(read.errorCode());
-        boolean isStale =
-                error == ErrorCode.NONE
-                        ? !expected.isContinuedBy(StoredState.of(read))
-                                || isAhead(read.startOffset())
-                        : StateMessages.isFenced(error);
-        if (isStale) {
-            // The next fetch loads the state again.
-            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-            return;
-        }
-        ShareReader next;
-        synchronized (this) {
-            isVerifying = false;
-            isSuspended = false;
-            confirmedMs = context.clock().monotonicMs();
-            next = nextTurn();
-        }
-        wake(next);
-    }
-
-    /// Whether a start offset is one that this leader has not reached.
-    private synchronized boolean isAhead(long startOffset) {
-        return records != null && startOffset > records.startOffset();
-    }
-
-    // --- turns
-    // -------------------------------------------------------------------------------------
-
-    /// Asks for a turn.
+    /// Requests a turn to read.
     synchronized Admission turn(ShareReader reader) {
-        InFlightRecords inFlight = records;
-        if (inFlight == null || (!reader.equals(reading) && (reading != null || isSuspended))) {
-            return NoTurn.CLOSED;
-        }
-        if (!hasMore()) {
-            // A reader that tries again, for example after the log start has moved, holds the turn.
-            end(reader);
-            boolean isFull = inFlight.size() > 0 && inFlight.size() >= config().recordLocksMax();
-            return isFull ? NoTurn.CLOSED : NoTurn.NOTHING_TO_READ;
-        }
-        meters().onTurn();
-        reading = reader;
-        waiting.remove(reader);
-        return new Turn(
-                inFlight.nextFetchOffset(),
-                config().readCommitted() ? ReadBound.LAST_STABLE : ReadBound.HIGH_WATERMARK,
-                inFlight.endOffset(),
-                seen());
+        return turns.request(reader);
     }
 
-    /// Hands out records to the member whose turn it is.
+    /// Acquires records for the member that has the turn.
     synchronized List<AcquiredRecords> acquire(
             String member, Wanted wanted, Turn turn, FetchedBatches fetched) {
-        InFlightRecords inFlight = records;
-        if (inFlight == null || ended != ErrorCode.NONE) {
+        if (!(state instanceof Active(var records))) {
             return List.of();
         }
         ShareFetchConfig config = config();
         long nowMs = context.clock().monotonicMs();
-        List<AcquiredRecords> acquired =
-                inFlight.acquire(member, wanted, turn.offset(), fetched, config, nowMs);
-        if (acquired.isEmpty()) {
-            changes += inFlight.nextFetchOffset() == turn.offset() ? 0 : 1;
-        } else {
-            expireAt(nowMs + config.recordLockMs());
-            meters().onAcquired(acquired);
+        var acquired =
+                new Acquisition(records, member, wanted, fetched, config, nowMs)
+                        .acquire(turn.offset());
+        if (!acquired.isEmpty()) {
+            locks.expireAt(nowMs + config.recordLockMs());
+            meters.get().onAcquired(acquired);
+        } else if (records.nextFetchOffset() != turn.offset()) {
+            turns.onChange();
         }
         return acquired;
     }
 
-    /// The log begins later than the group had got.
+    /// Skips the records that were deleted from the start of the log.
     synchronized void onLogStart(long logStartOffset) {
-        if (records != null && records.onLogStart(logStartOffset)) {
-            changes++;
+        if (state instanceof Active(var records) && records.onLogStart(logStartOffset)) {
+            turns.onChange();
         }
     }
 
-    /// Gives back the turn, if it has it, and waits for another.
-    ///
-    /// @param seen what is not worth a turn
+    /// Ends the reader's turn, if it has one, and queues it until the progress differs from `seen`.
     void await(ShareReader reader, Seen seen) {
         ShareReader next;
         synchronized (this) {
-            end(reader);
-            if (ended != ErrorCode.NONE) {
-                next = reader;
-            } else {
-                waiting.put(reader, seen);
-                isAwaited = true;
-                next = nextTurn();
-            }
+            turns.endTurn(reader);
+            next = state instanceof Closed ? reader : turns.await(reader, seen);
         }
         wake(next);
     }
 
-    /// Gives back the turn, if it has it, and does not wait for another any more.
+    /// Ends the reader's turn, if it has one, and removes it from the queue.
     void leave(ShareReader reader) {
         ShareReader next;
-        boolean ends;
+        boolean closes;
         synchronized (this) {
-            waiting.remove(reader);
-            end(reader);
-            next = nextTurn();
-            ends = isOver();
+            turns.leave(reader);
+            next = turns.next();
+            closes = isAbandoned();
         }
         wake(next);
-        if (ends) {
-            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        if (closes) {
+            close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
-    private void end(ShareReader reader) {
-        if (reader.equals(reading)) {
-            reading = null;
-            if (meters != null) {
-                meters.onTurnEnded();
+    /// Applies a member's acknowledgements, and calls back once they are written.
+    void acknowledge(String member, List<Acknowledgement> acknowledgements, Callback callback) {
+        Runnable then;
+        synchronized (this) {
+            then =
+                    switch (state) {
+                        case Closed(ErrorCode error, _) -> () -> callback.onResult(error, null);
+                        case Loading _ ->
+                                () ->
+                                        callback.onResult(
+                                                ErrorCode.INVALID_RECORD_STATE,
+                                                "No record is acquired yet.");
+                        case Active(var records) ->
+                                switch (settlement(records).acknowledge(member, acknowledgements)) {
+                                    case Rejected(var error, var reason) ->
+                                            () -> callback.onResult(error, reason);
+                                    case Accepted(StateChange change) -> store(change, callback);
+                                };
+                    };
+        }
+        then.run();
+    }
+
+    /// Releases the records that a member has acquired, and calls back once that is written.
+    void release(String member, Callback callback) {
+        Runnable then;
+        synchronized (this) {
+            then =
+                    state instanceof Active(var records)
+                            ? store(settlement(records).release(member), callback)
+                            : () -> callback.onResult(ErrorCode.NONE, null);
+        }
+        then.run();
+    }
+
+    /// Queues a change, and returns the step that must follow without the monitor.
+    @GuardedBy("this")
+    private Runnable store(StateChange change, Callback callback) {
+        if (change.isEmpty()) {
+            return () -> callback.onResult(ErrorCode.NONE, null);
+        }
+        writer.add(change, callback);
+        Write write = nextWrite();
+        return () -> send(write);
+    }
+
+    private void onWritten(Write write, WriteShareGroupStateResponse.PartitionResult result) {
+        ErrorCode error = ErrorCode.of(result.errorCode());
+        Write nextWrite;
+        ShareReader next;
+        boolean closes;
+        synchronized (this) {
+            if (state instanceof Active(var records)) {
+                write.complete(settlement(records), error == ErrorCode.NONE);
+                if (error == ErrorCode.NONE) {
+                    verifier.confirm(verifier.stored().after(write.request()));
+                } else {
+                    // The rollback has restored locks that the timer does not cover.
+                    locks.expireNext(records);
+                }
             }
+            turns.onChange();
+            nextWrite = nextWrite();
+            next = turns.next();
+            closes = isAbandoned();
+        }
+        write.report(error, result.errorMessage());
+        if (StateMessages.isFenced(error)) {
+            close(StateMessages.forClients(error));
+        } else if (closes) {
+            close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+        send(nextWrite);
+        wake(next);
+    }
+
+    private void onExpiry() {
+        Write write;
+        ShareReader next;
+        synchronized (this) {
+            locks.onFired();
+            if (!(state instanceof Active(var records))) {
+                return;
+            }
+            StateChange expired = settlement(records).expire();
+            if (!expired.isEmpty()) {
+                meters.get().onExpired(expired);
+                turns.onChange();
+                writer.addFinal(expired);
+            }
+            locks.expireNext(records);
+            write = nextWrite();
+            next = turns.next();
+        }
+        send(write);
+        wake(next);
+    }
+
+    @Override
+    public void onProgress(int sizeBytes) {
+        if (turns.isAwaited()) {
+            wakeNext();
         }
     }
 
-    /// Gives the turn to the first who waits and has something to gain; with the monitor.
-    ///
-    /// @return who is to be told; null when there is nobody
-    private @Nullable ShareReader nextTurn() {
-        if (reading != null || isSuspended || waiting.isEmpty() || !hasMore()) {
-            isAwaited = !waiting.isEmpty();
-            return null;
+    /// Gives the turn to a waiting fetch, if there are records for it.
+    void wakeNext() {
+        ShareReader next;
+        synchronized (this) {
+            next = turns.next();
         }
-        Seen now = seen();
-        for (Iterator<Map.Entry<ShareReader, Seen>> all = waiting.entrySet().iterator();
-                all.hasNext(); ) {
-            Map.Entry<ShareReader, Seen> each = all.next();
-            if (!each.getValue().equals(now)) {
-                reading = each.getKey();
-                all.remove();
-                break;
+        wake(next);
+    }
+
+    @Override
+    public void onChange() {
+        if (!isLed()) {
+            close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+    }
+
+    /// Cancels [#closeWhenIdle], because a member has begun to read.
+    synchronized void use() {
+        isUnused = false;
+    }
+
+    /// Closes it once no fetch reads or waits and all changes are written.
+    void closeWhenIdle() {
+        synchronized (this) {
+            isUnused = true;
+            if (!isAbandoned()) {
+                return;
             }
         }
-        isAwaited = !waiting.isEmpty();
-        return reading;
+        close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// Closes it, fails the queued changes with `error`, and wakes all waiting fetches.
+    void close(ErrorCode error) {
+        List<ShareReader> readers;
+        List<Callback> failed;
+        synchronized (this) {
+            if (state instanceof Closed) {
+                return;
+            }
+            state = new Closed(error, state instanceof Active);
+            meters.unregister();
+            readers = turns.drain();
+
+            failed = writer.drain();
+            locks.cancel();
+        }
+        partition.unwatch(this);
+        onClose.accept(this);
+        failed.forEach(callback -> callback.onResult(error, null));
+        readers.forEach(this::wake);
+    }
+
+    @GuardedBy("this")
+    private boolean isAbandoned() {
+        return isUnused && turns.isIdle() && writer.isIdle();
+    }
+
+    @GuardedBy("this")
+    private @Nullable Write nextWrite() {
+        return state instanceof Active(var records)
+                ? writer.next(records, verifier.stored().stateEpoch())
+                : null;
     }
 
     private void wake(@Nullable ShareReader reader) {
@@ -403,289 +379,14 @@ final class SharePartition implements PartitionListener {
         }
     }
 
-    /// Whether there are records to be handed out; with the monitor.
-    private boolean hasMore() {
-        if (records == null || ended != ErrorCode.NONE) {
-            return false;
-        }
-        ShareFetchConfig config = config();
-        return records.nextFetchOffset() < logEnd(config) && records.hasRoom(config);
-    }
-
-    private Seen seen() {
-        return new Seen(logEnd(config()), changes);
-    }
-
-    private long logEnd(ShareFetchConfig config) {
-        return config.readCommitted()
-                ? partition.log().lastStableOffset()
-                : partition.log().highWatermark();
-    }
-
-    // --- acknowledgements
-    // --------------------------------------------------------------------------
-
-    /// Takes a member's acknowledgements, and answers once they are written.
-    void acknowledge(String member, List<Acknowledgement> acknowledgements, Answer answer) {
-        ErrorCode error = ErrorCode.NONE;
-        String reason = null;
-        Runnable write = null;
-        boolean isAnswered = true;
-        synchronized (this) {
-            if (ended != ErrorCode.NONE) {
-                error = ended;
-            } else if (records == null) {
-                error = ErrorCode.INVALID_RECORD_STATE;
-                reason = "No record is acquired yet.";
-            } else {
-                long nowMs = context.clock().monotonicMs();
-                switch (records.acknowledge(member, acknowledgements, config(), nowMs)) {
-                    case Refused refused -> {
-                        error = refused.error();
-                        reason = refused.reason();
-                    }
-                    case Accepted(StateChange change) when !change.isEmpty() -> {
-                        unwritten.add(new Unwritten(change, false, answer));
-                        write = nextWrite();
-                        isAnswered = false;
-                    }
-                    case Accepted _ -> {}
-                }
-            }
-        }
-        if (isAnswered) {
-            answer.give(error, reason);
-        }
-        run(write);
-    }
-
-    /// Takes back what a member has acquired, and answers once that is written.
-    void release(String member, Answer answer) {
-        Runnable write = null;
-        boolean isAnswered = true;
-        synchronized (this) {
-            if (records != null && ended == ErrorCode.NONE) {
-                StateChange change = records.release(member, config());
-                if (!change.isEmpty()) {
-                    unwritten.add(new Unwritten(change, false, answer));
-                    write = nextWrite();
-                    isAnswered = false;
-                }
-            }
-        }
-        if (isAnswered) {
-            answer.give(ErrorCode.NONE, null);
-        }
-        run(write);
-    }
-
-    // --- writes
-    // ------------------------------------------------------------------------------------
-
-    /// Begins to write all that has changed, unless a write is under way; with the monitor.
-    ///
-    /// @return sends it, without the monitor; null when there is nothing to send
-    private @Nullable Runnable nextWrite() {
-        InFlightRecords inFlight = records;
-        if (isWriting || unwritten.isEmpty() || inFlight == null) {
-            return null;
-        }
-        isWriting = true;
-        List<Unwritten> sent = List.copyOf(unwritten);
-        unwritten.clear();
-        var request =
-                StateMessages.write(
-                        groupId,
-                        partition,
-                        leaderEpoch,
-                        stored.stateEpoch(),
-                        inFlight,
-                        sent.stream().map(Unwritten::change).toList());
-        return () ->
-                context.states()
-                        .write(
-                                request,
-                                answer ->
-                                        onWritten(
-                                                request,
-                                                sent,
-                                                StateMessages.result(answer, partition)));
-    }
-
-    private static void run(@Nullable Runnable write) {
+    private void send(@Nullable Write write) {
         if (write != null) {
-            write.run();
+            write.send(result -> onWritten(write, result));
         }
     }
 
-    private void onWritten(
-            WriteShareGroupStateRequest request,
-            List<Unwritten> sent,
-            WriteShareGroupStateResponse.PartitionResult answer) {
-        ErrorCode error = ErrorCode.of(answer.errorCode());
-        ErrorCode told = StateMessages.forClients(error);
-        Runnable write;
-        ShareReader next;
-        boolean ends;
-        synchronized (this) {
-            isWriting = false;
-            if (error == ErrorCode.NONE) {
-                stored = stored.after(request);
-                confirmedMs = context.clock().monotonicMs();
-            }
-            if (records != null) {
-                ShareFetchConfig config = config();
-                long nowMs = context.clock().monotonicMs();
-                for (Unwritten each : sent) {
-                    boolean holds = error == ErrorCode.NONE || each.isDone();
-                    records.complete(each.change(), holds, config, nowMs);
-                }
-                if (error != ErrorCode.NONE && ended == ErrorCode.NONE) {
-                    // Members have records again for which nobody looked at the time.
-                    expireNext(records);
-                }
-            }
-            changes++;
-            write = nextWrite();
-            next = nextTurn();
-            ends = isOver();
-        }
-        if (error != ErrorCode.NONE) {
-            log.info(
-                    "The state of {} for group {} cannot be written: {} {}",
-                    partition.topicPartition(),
-                    groupId,
-                    error,
-                    answer.errorMessage());
-        }
-        sent.forEach(each -> each.answer().give(told, answer.errorMessage()));
-        if (StateMessages.isFenced(error)) {
-            end(told);
-        } else if (ends) {
-            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        }
-        run(write);
-        wake(next);
-    }
-
-    // --- locks
-    // -------------------------------------------------------------------------------------
-
-    /// Looks for expired locks at that time, or before; with the monitor.
-    private void expireAt(long atMs) {
-        if (expiry != null) {
-            if (expiresAtMs <= atMs) {
-                return;
-            }
-            expiry.cancel();
-        }
-        expiresAtMs = atMs;
-        long delayMs = Math.max(0, atMs - context.clock().monotonicMs());
-        expiry = context.timers().schedule(delayMs, this::onExpiry);
-    }
-
-    /// Looks for expired locks when the next one expires; with the monitor.
-    private void expireNext(InFlightRecords inFlight) {
-        long nextMs = inFlight.nextExpiryMs();
-        if (nextMs != Long.MAX_VALUE) {
-            expireAt(nextMs);
-        }
-    }
-
-    private void onExpiry() {
-        Runnable write;
-        ShareReader next;
-        synchronized (this) {
-            expiry = null;
-            if (records == null || ended != ErrorCode.NONE) {
-                return;
-            }
-            StateChange expired = records.expire(config(), context.clock().monotonicMs());
-            if (!expired.isEmpty()) {
-                meters().onExpired(expired);
-                changes++;
-                unwritten.add(new Unwritten(expired, true, (_, _) -> {}));
-            }
-            expireNext(records);
-            write = nextWrite();
-            next = nextTurn();
-        }
-        run(write);
-        wake(next);
-    }
-
-    // --- the partition
-    // -----------------------------------------------------------------------------
-
-    @Override
-    public void onProgress(int sizeBytes) {
-        if (isAwaited) {
-            ShareReader next;
-            synchronized (this) {
-                next = nextTurn();
-            }
-            wake(next);
-        }
-    }
-
-    @Override
-    public void onChange() {
-        if (!isLed()) {
-            end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        }
-    }
-
-    /// A member begins to read, maybe after all others have gone.
-    synchronized void use() {
-        isUnused = false;
-    }
-
-    /// Ends it once nobody reads any more and all is written, unless a member comes before that.
-    void endUnused() {
-        synchronized (this) {
-            isUnused = true;
-            if (!isOver()) {
-                return;
-            }
-        }
-        end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    }
-
-    /// Whether nobody would miss it; with the monitor.
-    private boolean isOver() {
-        return isUnused
-                && reading == null
-                && waiting.isEmpty()
-                && !isWriting
-                && unwritten.isEmpty();
-    }
-
-    /// Nobody uses it any more. What was to be written and is not fails.
-    void end(ErrorCode error) {
-        List<ShareReader> readers;
-        List<Unwritten> failed;
-        synchronized (this) {
-            if (ended != ErrorCode.NONE) {
-                return;
-            }
-            ended = error;
-            if (meters != null) {
-                allMeters.partitions().remove(metersKey(), meters);
-            }
-            readers = List.copyOf(waiting.keySet());
-            waiting.clear();
-            isAwaited = false;
-            failed = List.copyOf(unwritten);
-            unwritten.clear();
-            if (expiry != null) {
-                expiry.cancel();
-                expiry = null;
-            }
-        }
-        partition.unwatch(this);
-        onEnd.accept(this);
-        failed.forEach(each -> each.answer().give(error, null));
-        readers.forEach(this::wake);
+    private Settlement settlement(InFlightRecords records) {
+        return new Settlement(records, config(), context.clock().monotonicMs());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /// What is counted of a partition as one share group reads it. Kafka calls a turn to read the fetch
 /// lock. Source: KIP-1103.
@@ -35,12 +36,19 @@ public final class SharePartitionMeters {
 
     /// Records from the first one that is not settled to the last one that was handed out.
     public int inFlightRecords() {
-        return partition.count(InFlightRecords::size);
+        return count(InFlightRecords::size);
     }
 
     /// The batches in which these were handed out.
     public int inFlightBatches() {
-        return partition.count(InFlightRecords::batchCount);
+        return count(InFlightRecords::batchCount);
+    }
+
+    private int count(ToIntFunction<InFlightRecords> measure) {
+        synchronized (partition) {
+            InFlightRecords records = partition.records();
+            return records == null ? 0 : measure.applyAsInt(records);
+        }
     }
 
     /// Records that were not acknowledged in time.

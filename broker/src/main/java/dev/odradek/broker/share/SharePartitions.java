@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions that share groups read here: one [SharePartition] for each group and partition,
-/// from its first fetch until it ends.
+/// from its first fetch until it is closed.
 ///
 /// Threads: any.
 final class SharePartitions {
@@ -44,7 +44,7 @@ final class SharePartitions {
         Key key = Key.of(groupId, partition);
         while (true) {
             SharePartition found = known.get(key);
-            if (found != null && found.ended() == ErrorCode.NONE) {
+            if (found != null && found.closeError() == ErrorCode.NONE) {
                 found.use();
                 return found;
             }
@@ -65,15 +65,15 @@ final class SharePartitions {
         }
     }
 
-    private void forget(SharePartition ended) {
-        known.remove(Key.of(ended.groupId(), ended.partition()), ended);
+    private void forget(SharePartition closed) {
+        known.remove(Key.of(closed.groupId(), closed.partition()), closed);
     }
 
     /// No member of the group is connected any more.
-    void endUnused(String groupId) {
+    void closeWhenIdle(String groupId) {
         known.forEach((key, partition) -> {
             if (key.groupId().equals(groupId)) {
-                partition.endUnused();
+                partition.closeWhenIdle();
             }
         });
     }

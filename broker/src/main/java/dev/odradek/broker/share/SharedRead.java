@@ -3,10 +3,8 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Traffic;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
-import dev.odradek.broker.share.SharePartition.Seen;
-import dev.odradek.broker.share.SharePartition.ShareReader;
-import dev.odradek.broker.share.SharePartition.Turn;
+import dev.odradek.broker.share.Admission.Seen;
+import dev.odradek.broker.share.Admission.Turn;
 import dev.odradek.broker.share.ShareSession.Shared;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogRead;
@@ -107,11 +105,11 @@ final class SharedRead {
         if (shared == null || error != ErrorCode.NONE) {
             return;
         }
-        error = StateMessages.forFetches(shared.ended());
+        error = StateMessages.forFetches(shared.closeError());
         boolean again = true;
         for (int attempt = 0; attempt < 2 && again && error == ErrorCode.NONE; attempt++) {
-            SharePartition.Admission admission = shared.turn(reader);
-            isClosed = SharePartition.NoTurn.CLOSED.equals(admission);
+            Admission admission = shared.turn(reader);
+            isClosed = Admission.NoTurn.CLOSED.equals(admission);
             turn = admission instanceof Turn given ? given : null;
             if (turn == null) {
                 return;

@@ -1,10 +1,12 @@
 package dev.odradek.broker.share;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +21,9 @@ import org.slf4j.LoggerFactory;
 /// Threads: any.
 final class StateLoader {
     private static final Logger log = LoggerFactory.getLogger(StateLoader.class);
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(
+                    LoggerFactory.getLogger("dev.odradek.broker.share.SharePartition"));
 
     private final SharePartition owner;
     private final int leaderEpoch;
@@ -41,20 +46,22 @@ final class StateLoader {
                         response -> then.accept(StateMessages.result(response, partition)));
     }
 
-    /// @param onLoaded gets a state with a start offset; on a failure the owner is ended instead
-    void load(Consumer<PartitionResult> onLoaded) {
+    /// @param onLoaded gets the stored state and its records; on a failure the owner is closed
+    ///   instead
+    void load(BiConsumer<StoredState, InFlightRecords> onLoaded) {
         read(state -> {
             if (state.errorCode() != ErrorCode.NONE.code()) {
                 fail("read", state.errorCode(), state.errorMessage());
             } else if (state.startOffset() == StateMessages.NO_OFFSET) {
                 chooseStart(state, onLoaded);
             } else {
-                onLoaded.accept(state);
+                restore(state, onLoaded);
             }
         });
     }
 
-    private void chooseStart(PartitionResult state, Consumer<PartitionResult> onLoaded) {
+    private void chooseStart(
+            PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
         try {
             context.workers()
                     .of(owner.partition())
@@ -64,17 +71,18 @@ final class StateLoader {
                                 owner.partition(), reset, context.clock().wallMs())) {
                             case OffsetQuery.Found found ->
                                     storeStart(state.startOffset(found.offset()), onLoaded);
-                            case OffsetQuery.Failed(ErrorCode error) -> owner.end(error);
+                            case OffsetQuery.Failed(ErrorCode error) -> owner.close(error);
                         }
                     });
         } catch (QueueClosedException e) {
             // The node is stopping.
-            owner.end(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
-    private void storeStart(PartitionResult state, Consumer<PartitionResult> onLoaded) {
-        if (owner.ended() != ErrorCode.NONE) {
+    private void storeStart(
+            PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
+        if (owner.closeError() != ErrorCode.NONE) {
             // A successor may already deliver records from an earlier offset.
             return;
         }
@@ -90,11 +98,33 @@ final class StateLoader {
                         response -> {
                             var written = StateMessages.result(response, partition);
                             if (written.errorCode() == ErrorCode.NONE.code()) {
-                                onLoaded.accept(state);
+                                restore(state, onLoaded);
                             } else {
                                 fail("write", written.errorCode(), written.errorMessage());
                             }
                         });
+    }
+
+    private void restore(PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
+        InFlightRecords records;
+        try {
+            records = InFlightRecords.load(state.startOffset(), state.stateBatches());
+        } catch (IllegalArgumentException e) {
+            String what =
+                    "Invalid state of %s for share group %s"
+                            .formatted(owner.partition().topicPartition(), owner.groupId());
+            failures.error(
+                    what,
+                    () ->
+                            what
+                                    + ": "
+                                    + e.getMessage()
+                                    + ". No records are delivered until its offsets are reset.",
+                    e);
+            owner.close(ErrorCode.UNKNOWN_SERVER_ERROR);
+            return;
+        }
+        onLoaded.accept(StoredState.of(state), records);
     }
 
     private void fail(String operation, short errorCode, @Nullable String message) {
@@ -106,6 +136,6 @@ final class StateLoader {
                 owner.groupId(),
                 error,
                 message);
-        owner.end(StateMessages.forClients(error));
+        owner.close(StateMessages.forClients(error));
     }
 }

@@ -1,11 +1,14 @@
-/// Share groups on the leader of a partition: hands records out, holds them for the member that got
-/// them, and takes acknowledgements (KIP-932).
+/// Share groups on the leader of a partition: delivers records, locks them for the member that
+/// acquired them, and applies acknowledgements (KIP-932).
 ///
 /// ```
-///   ShareFetchService -> SharePartitions -> SharePartition -> InFlightRecords
-///     sessions, waits      one for each       its lock, its      which record is in
-///                          group and          timer, its state   which state: pure
-///                          partition          writes
+///   ShareFetchService        sessions, and fetches that wait
+///     SharePartitions        one SharePartition for each group and partition
+///       SharePartition       the life cycle, and the monitor that guards:
+///         InFlightRecords    the state of each record; Acquisition and Settlement change it
+///         TurnQueue          which fetch reads next
+///         LockTimer          the expiry of acquisition locks
+///         StateWriter        writes to the share coordinator; StateLoader and StateVerifier read
 /// ```
 ///
 /// Files: none; state goes to the share coordinators through

@@ -3,10 +3,9 @@ package dev.odradek.broker.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.ShareFetchConfig;
-import dev.odradek.broker.share.InFlightRecords.Accepted;
-import dev.odradek.broker.share.InFlightRecords.Refused;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
 import dev.odradek.broker.share.ScriptedLog.Batch;
+import dev.odradek.broker.share.Settlement.Accepted;
+import dev.odradek.broker.share.Settlement.Rejected;
 import dev.odradek.sim.Seeds;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
@@ -181,16 +180,15 @@ class InFlightRecordsAgreeWithKafkaTest {
                             1 + random.nextInt(40), 1 + random.nextInt(20), random.nextInt(3) == 0);
             trace.add("%s fetches %s at %d: %s".formatted(member, wanted, offset, read));
             var acquired =
-                    ours
-                            .acquire(member, wanted, offset, ScriptedLog.ours(read), config, nowMs)
-                            .stream()
-                            .map(each ->
-                                    new Range(
-                                            each.firstOffset(),
-                                            each.lastOffset(),
-                                            1,
-                                            each.deliveryCount()))
-                            .toList();
+                    new Acquisition(ours, member, wanted, ScriptedLog.ours(read), config, nowMs)
+                            .acquire(offset).stream()
+                                    .map(each ->
+                                            new Range(
+                                                    each.firstOffset(),
+                                                    each.lastOffset(),
+                                                    1,
+                                                    each.deliveryCount()))
+                                    .toList();
             List<Range> expected;
             try {
                 expected = kafkasAcquire(member, wanted, offset, read);
@@ -244,11 +242,8 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
             trace.add("%s acknowledges %d-%d: %s".formatted(member, first, last, types));
             var outcome =
-                    ours.acknowledge(
-                            member,
-                            List.of(new Acknowledgement(first, last, types)),
-                            config,
-                            nowMs);
+                    new Settlement(ours, config, nowMs)
+                            .acknowledge(member, List.of(new Acknowledgement(first, last, types)));
             CompletableFuture<Void> expected;
             try {
                 expected =
@@ -256,11 +251,11 @@ class InFlightRecordsAgreeWithKafkaTest {
                                 member, List.of(new ShareAcknowledgementBatch(first, last, types)));
             } catch (NullPointerException e) {
                 // Kafka fails of records behind the start where nothing is in flight.
-                assertThat(outcome).isInstanceOf(Refused.class);
+                assertThat(outcome).isInstanceOf(Rejected.class);
                 return;
             }
             switch (outcome) {
-                case Refused(ErrorCode error, _) ->
+                case Rejected(ErrorCode error, _) ->
                         assertThat(error.code()).isEqualTo(error(expected).code());
                 case Accepted(StateChange change) -> {
                     if (expected.isCompletedExceptionally()) {
@@ -284,7 +279,7 @@ class InFlightRecordsAgreeWithKafkaTest {
         private void release() {
             String member = "m" + random.nextInt(3);
             trace.add(member + " leaves");
-            StateChange change = ours.release(member, config);
+            StateChange change = new Settlement(ours, config, nowMs).release(member);
             CompletableFuture<Void> released = kafkas.release(member);
             assertThat(released.isCompletedExceptionally()).isFalse();
             written(change);
@@ -354,7 +349,7 @@ class InFlightRecordsAgreeWithKafkaTest {
         private void advance() {
             nowMs += random.nextInt(2 * LOCK_MS);
             trace.add("it is " + nowMs);
-            StateChange change = ours.expire(config, nowMs);
+            StateChange change = new Settlement(ours, config, nowMs).expire();
             kafkas.advance(nowMs);
             List<Write> writes = kafkas.takeWrites();
             assertThat(joined(ranges(change)))
@@ -378,7 +373,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             Pending next = pending.remove(random.nextInt(pending.size()));
             boolean isWritten = random.nextInt(5) > 0;
             trace.add((isWritten ? "written: " : "not written: ") + ranges(next.ours()));
-            ours.complete(next.ours(), isWritten, config, nowMs);
+            new Settlement(ours, config, nowMs).complete(next.ours(), isWritten);
             next.kafkas().answer(isWritten ? Errors.NONE : Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.ShareFetchConfig;
-import dev.odradek.broker.share.InFlightRecords.Accepted;
-import dev.odradek.broker.share.InFlightRecords.Refused;
-import dev.odradek.broker.share.InFlightRecords.Wanted;
+import dev.odradek.broker.share.Settlement.Accepted;
+import dev.odradek.broker.share.Settlement.Rejected;
 import dev.odradek.wire.message.ReadShareGroupStateResponse.StateBatch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,17 +24,10 @@ class InFlightRecordsTest {
     }
 
     private static List<String> acquire(InFlightRecords records, FetchedBatches fetched) {
-        return records
-                .acquire(
-                        "m",
-                        new Wanted(1_000, 1_000, false),
-                        records.nextFetchOffset(),
-                        fetched,
-                        CONFIG,
-                        0)
-                .stream()
-                .map(each -> each.firstOffset() + "-" + each.lastOffset())
-                .toList();
+        return new Acquisition(records, "m", new Wanted(1_000, 1_000, false), fetched, CONFIG, 0)
+                .acquire(records.nextFetchOffset()).stream()
+                        .map(each -> each.firstOffset() + "-" + each.lastOffset())
+                        .toList();
     }
 
     private static StateBatch batch(long first, long last, RecordState state) {
@@ -123,12 +115,12 @@ class InFlightRecordsTest {
 
         assertThat(records.startOffset()).isEqualTo(5);
         var outcome =
-                records.acknowledge(
-                        "m", List.of(new Acknowledgement(0, 9, List.of((byte) 1))), CONFIG, 0);
+                new Settlement(records, CONFIG, 0)
+                        .acknowledge("m", List.of(new Acknowledgement(0, 9, List.of((byte) 1))));
         assertThat(outcome).isInstanceOf(Accepted.class);
         var change = ((Accepted) outcome).change();
         assertThat(change.batches().getFirst().firstOffset()).isEqualTo(5);
-        records.complete(change, true, CONFIG, 0);
+        new Settlement(records, CONFIG, 0).complete(change, true);
         assertThat(records.startOffset()).isEqualTo(10);
         assertThat(records.completed()).isZero();
         assertThat(records.size()).isZero();
@@ -140,11 +132,11 @@ class InFlightRecordsTest {
         acquire(records, fetched(0, 9, false));
 
         var outcome =
-                records.acknowledge(
-                        "m", List.of(new Acknowledgement(8, 12, List.of((byte) 1))), CONFIG, 0);
+                new Settlement(records, CONFIG, 0)
+                        .acknowledge("m", List.of(new Acknowledgement(8, 12, List.of((byte) 1))));
 
-        assertThat(outcome).isInstanceOf(Refused.class);
-        assertThat(((Refused) outcome).reason())
+        assertThat(outcome).isInstanceOf(Rejected.class);
+        assertThat(((Rejected) outcome).reason())
                 .isEqualTo("Offset 10 is beyond the acquired records.");
     }
 

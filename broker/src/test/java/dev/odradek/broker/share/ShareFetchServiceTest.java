@@ -378,7 +378,7 @@ class ShareFetchServiceTest {
         states.initialize(1, 1);
         assertThat(now(member.fetch(wanting(10, 0))).responses()).isEmpty();
 
-        tasks.runForMs(SharePartition.VERIFY_INTERVAL_MS);
+        tasks.runForMs(StateVerifier.VERIFY_INTERVAL_MS);
 
         assertThat(data(now(member.fetch(wanting(10, 500)))).errorCode())
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());

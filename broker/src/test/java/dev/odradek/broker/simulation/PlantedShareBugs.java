@@ -45,7 +45,7 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-19972: deliveries do not count, and a record that ends its consumers comes for ever")
                             .plantedBy(
-                                    dropStore(IN_FLIGHT + "$Acquisition", "give", "deliveryCount"))
+                                    dropStore("broker.share.Acquisition", "give", "deliveryCount"))
                             .foundBy(Law.DELIVERY_LIMIT.toString(), 1, LONG),
                     bug(LOST_POSITIONS, "ADDED_PARTITION_STARTS_AT_THE_END")
                             .describedAs(

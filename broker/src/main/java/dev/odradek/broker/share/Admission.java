@@ -1,0 +1,29 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.log.ReadBound;
+
+/// The result of requesting a turn to read a [SharePartition].
+sealed interface Admission {
+    enum NoTurn implements Admission {
+        NOTHING_TO_READ,
+        /// The state is not loaded, another fetch is reading, or no more records may be in flight.
+        CLOSED
+    }
+
+    /// A turn to read.
+    ///
+    /// @param offset where to read
+    /// @param bound how far to read
+    /// @param inFlightUntil the last offset that was delivered before
+    /// @param seen the share-partition's progress when the turn began
+    record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) implements Admission {}
+
+    /// The progress of a share-partition. A reader gains nothing from another turn until it
+    /// changes.
+    ///
+    /// @param end the end of the readable log
+    /// @param changes the number of other events that may have made records available
+    record Seen(long end, long changes) {
+        static final Seen NOTHING = new Seen(-1, -1);
+    }
+}

@@ -1,0 +1,214 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.wire.ErrorCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the acquisition of [InFlightRecords]: by an acknowledgement, by a member's departure, or by
+/// the expiry of a lock. Each returns a [StateChange] to write, and then to [#complete].
+///
+/// Source: Kafka 4.3.1 SharePartition.
+@OwnedBy("its share-partition's monitor")
+final class Settlement {
+    /// The result of an acknowledgement.
+    sealed interface Outcome {}
+
+    /// @param change to be written and completed, unless it is empty
+    record Accepted(StateChange change) implements Outcome {}
+
+    /// No record has changed its state.
+    record Rejected(ErrorCode error, String reason) implements Outcome {}
+
+    private final InFlightRecords records;
+    private final ShareFetchConfig config;
+    private final long nowMs;
+
+    /// @param nowMs monotonic time of the operation
+    Settlement(InFlightRecords records, ShareFetchConfig config, long nowMs) {
+        this.records = records;
+        this.config = config;
+        this.nowMs = nowMs;
+    }
+
+    /// Applies all of a member's acknowledgements or none. A renewed lock stays renewed either way.
+    Outcome acknowledge(String member, List<Acknowledgement> acknowledgements) {
+        var change = new StateChange(member);
+        for (Acknowledgement each : acknowledgements) {
+            if (each.lastOffset() < records.startOffset()) {
+                continue;
+            }
+            Rejected rejected = acknowledge(each, change);
+            if (rejected != null) {
+                complete(change, false);
+                return rejected;
+            }
+        }
+        return new Accepted(change);
+    }
+
+    private @Nullable Rejected acknowledge(Acknowledgement given, StateChange change) {
+        long from = Math.max(given.firstOffset(), records.startOffset());
+        int index = records.floor(from);
+        if (index < 0) {
+            return new Rejected(
+                    ErrorCode.INVALID_RECORD_STATE,
+                    "The records from offset %d on are not in flight.".formatted(from));
+        }
+        long known = records.batch(records.floor(given.lastOffset())).lastOffset();
+        if (known < given.lastOffset()) {
+            return new Rejected(
+                    ErrorCode.INVALID_REQUEST,
+                    "Offset %d is beyond the acquired records."
+                            .formatted(Math.max(from, known + 1)));
+        }
+        for (; index < records.batchCount(); index++) {
+            InFlightBatch batch = records.batch(index);
+            if (batch.firstOffset() > given.lastOffset()) {
+                break;
+            }
+            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+                if (each.lastOffset < from || each.firstOffset > given.lastOffset()) {
+                    continue;
+                }
+                if (each.state != RecordState.ACQUIRED) {
+                    return new Rejected(
+                            ErrorCode.INVALID_RECORD_STATE,
+                            "The record at offset %d is not acquired."
+                                    .formatted(Math.max(from, each.firstOffset)));
+                }
+                if (!each.member.equals(change.member())) {
+                    return new Rejected(
+                            ErrorCode.INVALID_RECORD_STATE,
+                            "The record at offset %d is acquired by another member."
+                                    .formatted(Math.max(from, each.firstOffset)));
+                }
+                long first = Math.max(each.firstOffset, from);
+                byte type = given.typeOf(first);
+                long last = Math.min(given.lastOf(type, first), each.lastOffset);
+                if (type == Acknowledgement.RENEW && !config.renewsLocks()) {
+                    return new Rejected(
+                            ErrorCode.INVALID_RECORD_STATE,
+                            "Renewing acquisition locks is not enabled for the group.");
+                }
+                each = each.within(first, last);
+                if (type == Acknowledgement.RENEW) {
+                    each.lockedUntilMs = nowMs + config.recordLockMs();
+                } else {
+                    change(each, after(type), change);
+                }
+            }
+            batch.join();
+        }
+        return null;
+    }
+
+    private static RecordState after(byte type) {
+        return switch (type) {
+            case Acknowledgement.ACCEPT -> RecordState.ACKNOWLEDGED;
+            case Acknowledgement.RELEASE -> RecordState.AVAILABLE;
+            default -> RecordState.ARCHIVED;
+        };
+    }
+
+    /// Releases all records of a member, so that other members can acquire them.
+    StateChange release(String member) {
+        var change = new StateChange(member);
+        for (InFlightBatch batch : records.inOrder()) {
+            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+                if (each.state == RecordState.ACQUIRED && each.member.equals(member)) {
+                    change(each, RecordState.AVAILABLE, change);
+                }
+            }
+            batch.join();
+        }
+        return change;
+    }
+
+    /// Begins a state transition, which takes effect once it is written.
+    private void change(Stretch stretch, RecordState state, StateChange change) {
+        boolean isGivenUp =
+                state == RecordState.AVAILABLE
+                        && stretch.deliveryCount >= config.deliveryCountLimit();
+        stretch.state = isGivenUp ? RecordState.ARCHIVED : state;
+        stretch.member = Stretch.NOBODY;
+        stretch.change = change;
+        records.addCompleted(stretch.state.isFinal() ? stretch.size() : 0);
+        change.add(stretch);
+    }
+
+    /// Commits a change that was written, or rolls back one that could not be written. After a
+    /// rollback, records whose locks have expired meanwhile can be delivered again.
+    @SuppressWarnings("ReferenceEquality") // changes are compared by identity
+    void complete(StateChange change, boolean isWritten) {
+        if (change.isEmpty()) {
+            return;
+        }
+        for (var range : change.batches()) {
+            for (int i = Math.max(0, records.floor(range.firstOffset()));
+                    i < records.batchCount();
+                    i++) {
+                InFlightBatch batch = records.batch(i);
+                if (batch.firstOffset() > range.lastOffset()) {
+                    break;
+                }
+                for (Stretch each = batch.stretches(); each != null; each = each.next) {
+                    if (each.change == change) {
+                        each.change = null;
+                        if (!isWritten && !each.isArchivedForGood) {
+                            rollBack(each, change);
+                        } else {
+                            each.lockedUntilMs = 0;
+                        }
+                        noteAvailable(each);
+                    }
+                }
+                batch.join();
+            }
+        }
+        if (isWritten) {
+            records.advance();
+        }
+    }
+
+    private void rollBack(Stretch stretch, StateChange change) {
+        boolean wasFinal = stretch.state.isFinal();
+        if (stretch.lockedUntilMs > nowMs) {
+            stretch.state = RecordState.ACQUIRED;
+            stretch.member = change.member();
+        } else {
+            stretch.state =
+                    stretch.deliveryCount >= config.deliveryCountLimit()
+                            ? RecordState.ARCHIVED
+                            : RecordState.AVAILABLE;
+            stretch.lockedUntilMs = 0;
+        }
+        records.addCompleted(
+                (stretch.state.isFinal() ? stretch.size() : 0) - (wasFinal ? stretch.size() : 0));
+    }
+
+    private void noteAvailable(Stretch stretch) {
+        if (stretch.state == RecordState.AVAILABLE) {
+            records.searchAgainFrom(stretch.firstOffset);
+        }
+    }
+
+    /// Releases the records whose locks have expired. Takes effect at once, whether or not the
+    /// change can be written.
+    StateChange expire() {
+        var change = new StateChange(Stretch.NOBODY);
+        for (InFlightBatch batch : records.inOrder()) {
+            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+                if (each.state == RecordState.ACQUIRED && each.lockedUntilMs <= nowMs) {
+                    change(each, RecordState.AVAILABLE, change);
+                    each.change = null;
+                    each.lockedUntilMs = 0;
+                    noteAvailable(each);
+                }
+            }
+            batch.join();
+        }
+        return change;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.time.Clock;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
+
+/// Detects that the stored state of a share-partition was reset or deleted since it was loaded.
+///
+/// Leaders are not notified of that, and a member that leaves the group can keep its session, and
+/// with it the old state in memory. A write would be fenced, but an idle partition has none. So the
+/// state is read again, and compared with what the share coordinator has confirmed.
+@OwnedBy("its share-partition's monitor")
+final class StateVerifier {
+    /// The state is verified if the share coordinator has not confirmed it for this long.
+    static final long VERIFY_INTERVAL_MS = 10_000;
+
+    private enum Phase {
+        IDLE,
+        /// A read is in flight, and deliveries continue.
+        BACKGROUND,
+        /// A read is in flight, and deliveries wait for it.
+        BLOCKING
+    }
+
+    private final SharePartition owner;
+    private final StateLoader loader;
+    private final Clock clock;
+    private StoredState stored = StoredState.NONE;
+    private Phase phase = Phase.IDLE;
+
+    /// Monotonic time of the last load, verification or successful write.
+    private volatile long confirmedMs;
+
+    StateVerifier(SharePartition owner, StateLoader loader, Clock clock) {
+        this.owner = owner;
+        this.loader = loader;
+        this.clock = clock;
+    }
+
+    StoredState stored() {
+        return stored;
+    }
+
+    /// Records a state that the share coordinator has just returned or written.
+    void confirm(StoredState state) {
+        stored = state;
+        confirmedMs = clock.monotonicMs();
+    }
+
+    /// Whether deliveries must wait for the verification in flight.
+    boolean isBlocking() {
+        return phase == Phase.BLOCKING;
+    }
+
+    /// Closes the share-partition if its state is stale. The caller must not hold the monitor.
+    ///
+    /// @param isNewReader whether a session has added the partition. Then the state is verified
+    ///   before the next delivery; otherwise in the background, and only when that is due.
+    void verify(boolean isNewReader) {
+        if (!isNewReader && clock.monotonicMs() - confirmedMs < VERIFY_INTERVAL_MS) {
+            return;
+        }
+        StoredState expected;
+        synchronized (owner) {
+            if (owner.records() == null) {
+                return;
+            }
+            boolean isInFlight = phase != Phase.IDLE;
+            phase = isNewReader || isBlocking() ? Phase.BLOCKING : Phase.BACKGROUND;
+            if (isInFlight) {
+                return;
+            }
+            expected = stored;
+        }
+        loader.read(read -> onRead(expected, read));
+    }
+
+    private void onRead(StoredState expected, PartitionResult read) {
+        ErrorCode error = ErrorCode.of(read.errorCode());
+        boolean isStale =
+                error == ErrorCode.NONE
+                        ? !expected.isContinuedBy(StoredState.of(read))
+                                || isAhead(read.startOffset())
+                        : StateMessages.isFenced(error);
+        if (isStale) {
+            // The next fetch loads the state again.
+            owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            return;
+        }
+        synchronized (owner) {
+            phase = Phase.IDLE;
+            confirmedMs = clock.monotonicMs();
+        }
+        owner.wakeNext();
+    }
+
+    /// Whether a start offset is one that this leader has not reached.
+    private boolean isAhead(long startOffset) {
+        synchronized (owner) {
+            InFlightRecords records = owner.records();
+            return records != null && startOffset > records.startOffset();
+        }
+    }
+}

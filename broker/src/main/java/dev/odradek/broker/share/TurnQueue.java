@@ -1,0 +1,148 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.broker.share.Admission.NoTurn;
+import dev.odradek.broker.share.Admission.Seen;
+import dev.odradek.broker.share.Admission.Turn;
+import dev.odradek.log.ReadBound;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which fetch reads a share-partition next. One fetch at a time has the turn; the others
+/// wait in arrival order. The end of a turn wakes the next fetch, so an append wakes one member of
+/// the group, not all.
+@OwnedBy("its share-partition's monitor")
+final class TurnQueue {
+    private final SharePartition owner;
+    private final StateVerifier verifier;
+    private final LazyPartitionMeters meters;
+    private final Map<ShareReader, Seen> waiting = new LinkedHashMap<>();
+    private @Nullable ShareReader reading;
+    private long changes;
+    private volatile boolean isAwaited;
+
+    TurnQueue(SharePartition owner, StateVerifier verifier, LazyPartitionMeters meters) {
+        this.owner = owner;
+        this.verifier = verifier;
+        this.meters = meters;
+    }
+
+    /// Whether any reader may be waiting. Needs no monitor.
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /// Whether no reader has the turn or waits for it.
+    boolean isIdle() {
+        return reading == null && waiting.isEmpty();
+    }
+
+    /// Gives the turn to the reader if it is free, or already the reader's, and there are records
+    /// to deliver.
+    Admission request(ShareReader reader) {
+        InFlightRecords records = owner.records();
+        if (records == null || !(reader.equals(reading) || isFree())) {
+            return NoTurn.CLOSED;
+        }
+        ShareFetchConfig config = owner.config();
+        if (!hasMore(records, config)) {
+            // A reader that tries again, for example after the log start has moved, holds the turn.
+            endTurn(reader);
+            boolean isFull = records.size() > 0 && records.size() >= config.recordLocksMax();
+            return isFull ? NoTurn.CLOSED : NoTurn.NOTHING_TO_READ;
+        }
+        meters.get().onTurn();
+        beginTurn(reader);
+        return new Turn(
+                records.nextFetchOffset(),
+                config.readCommitted() ? ReadBound.LAST_STABLE : ReadBound.HIGH_WATERMARK,
+                records.endOffset(),
+                new Seen(logEnd(config), changes));
+    }
+
+    /// Ends the reader's turn, if it has one.
+    void endTurn(ShareReader reader) {
+        if (reader.equals(reading)) {
+            reading = null;
+            meters.onTurnEnded();
+        }
+    }
+
+    /// Queues a reader until the progress differs from `seen`.
+    ///
+    /// @return as [#next]
+    @Nullable ShareReader await(ShareReader reader, Seen seen) {
+        waiting.put(reader, seen);
+        // Set before the log end is read, so that a concurrent append cannot miss the reader.
+        isAwaited = true;
+        return next();
+    }
+
+    /// Ends the reader's turn, if it has one, and removes it from the queue.
+    void leave(ShareReader reader) {
+        waiting.remove(reader);
+        endTurn(reader);
+    }
+
+    /// Counts an event, other than an append, that may have made records available.
+    void onChange() {
+        changes++;
+    }
+
+    /// Gives a free turn to the first waiting reader that has not seen the current progress, if
+    /// there are records to deliver.
+    ///
+    /// @return the reader to wake; null if there is none
+    @Nullable ShareReader next() {
+        ShareReader next = isFree() && !waiting.isEmpty() ? firstToGain() : null;
+        if (next != null) {
+            beginTurn(next);
+        }
+        isAwaited = !waiting.isEmpty();
+        return next;
+    }
+
+    /// Removes and returns all waiting readers.
+    List<ShareReader> drain() {
+        List<ShareReader> readers = List.copyOf(waiting.keySet());
+        waiting.clear();
+        isAwaited = false;
+        return readers;
+    }
+
+    private @Nullable ShareReader firstToGain() {
+        InFlightRecords records = owner.records();
+        ShareFetchConfig config = owner.config();
+        if (records == null || !hasMore(records, config)) {
+            return null;
+        }
+        var now = new Seen(logEnd(config), changes);
+        for (Map.Entry<ShareReader, Seen> each : waiting.entrySet()) {
+            if (!each.getValue().equals(now)) {
+                return each.getKey();
+            }
+        }
+        return null;
+    }
+
+    private boolean isFree() {
+        return reading == null && !verifier.isBlocking();
+    }
+
+    private void beginTurn(ShareReader reader) {
+        reading = reader;
+        waiting.remove(reader);
+    }
+
+    private boolean hasMore(InFlightRecords records, ShareFetchConfig config) {
+        return records.nextFetchOffset() < logEnd(config) && records.hasRoom(config);
+    }
+
+    private long logEnd(ShareFetchConfig config) {
+        var log = owner.partition().log();
+        return config.readCommitted() ? log.lastStableOffset() : log.highWatermark();
+    }
+}
