@@ -79,7 +79,12 @@ async function consume(groupId, count) {
 async function copy(to, count, killed) {
   const producer = kafka.producer({ transactionalId: to, idempotent: true, maxInFlightRequests: 1 })
   // A member that was killed is waited for as long as its session lasts.
-  const consumer = kafka.consumer({ groupId: to, sessionTimeout: 6000, maxWaitTimeInMs: 500, maxBytesPerPartition: 65_536 })
+  const consumer = kafka.consumer({
+    groupId: to,
+    sessionTimeout: 6000,
+    maxWaitTimeInMs: 500,
+    maxBytesPerPartition: 65_536
+  })
   let copied = 0
 
   async function write(batch) {

@@ -54,7 +54,9 @@ function provider() {
 }
 
 let current = provider()
-createServer((request, response) => current(request, response)).listen(port, '127.0.0.1', () => console.log('listening'))
+createServer((request, response) => current(request, response)).listen(port, '127.0.0.1', () =>
+  console.log('listening')
+)
 createInterface({ input: process.stdin }).on('line', () => {
   current = provider()
   console.log('new keys')

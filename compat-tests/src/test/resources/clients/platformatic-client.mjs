@@ -6,8 +6,15 @@ import { pathToFileURL } from 'node:url'
 import { Output, batches } from './lines.mjs'
 
 const require = createRequire(process.env.CLIENTS + '/')
-const { Consumer, MessagesStreamFallbackModes, MessagesStreamModes, ProduceAcks, Producer, stringDeserializers, stringSerializers } =
-  await import(pathToFileURL(require.resolve('@platformatic/kafka')))
+const {
+  Consumer,
+  MessagesStreamFallbackModes,
+  MessagesStreamModes,
+  ProduceAcks,
+  Producer,
+  stringDeserializers,
+  stringSerializers
+} = await import(pathToFileURL(require.resolve('@platformatic/kafka')))
 
 const [task, bootstrap, topic, third, fourth] = process.argv.slice(2)
 const common = { clientId: 'compat', bootstrapBrokers: [bootstrap], autocreateTopics: true }
@@ -78,7 +85,10 @@ async function outcome(topic, { bootstrap, ca, own, mechanism, user, password })
 
 /** The client wraps what the broker has said several times. */
 function reasons(error) {
-  return [error.serverErrorMessage ?? error.message, ...[error.cause, ...(error.errors ?? [])].filter(Boolean).map(reasons)].join(': ')
+  return [
+    error.serverErrorMessage ?? error.message,
+    ...[error.cause, ...(error.errors ?? [])].filter(Boolean).map(reasons)
+  ].join(': ')
 }
 
 const tasks = {

@@ -41,7 +41,8 @@ export async function withConsole({ base, pictures }, test) {
     page.on('pageerror', error => faults.push(error.stack))
     page.on('console', message => {
       // Refusals of the node are part of the test, and the browser writes each of them down.
-      if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) faults.push(message.text())
+      if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
+        faults.push(message.text())
     })
     const look = new Look(page, base, pictures, faults)
     await test(page, look)
@@ -78,7 +79,12 @@ class Look {
   async fromAfar() {
     const browser = await this.page.context().newCDPSession(this.page)
     await browser.send('Network.enable')
-    await browser.send('Network.emulateNetworkConditions', { offline: false, latency: AFAR_MS, downloadThroughput: -1, uploadThroughput: -1 })
+    await browser.send('Network.emulateNetworkConditions', {
+      offline: false,
+      latency: AFAR_MS,
+      downloadThroughput: -1,
+      uploadThroughput: -1
+    })
   }
 
   /** Keeps a picture, and notes what axe finds in anybody's way. */
@@ -88,7 +94,9 @@ class Look {
     const options = { resultTypes: ['violations'], ...(rules && { runOnly: rules }) }
     const { violations } = await this.page.evaluate(`${axe}; axe.run(document, ${JSON.stringify(options)})`)
     for (const { id, help, nodes } of violations) {
-      this.faults.push(`${name}: ${help} (${id})\n${nodes.map(node => `  ${node.html}\n  ${node.failureSummary}`).join('\n')}`)
+      this.faults.push(
+        `${name}: ${help} (${id})\n${nodes.map(node => `  ${node.html}\n  ${node.failureSummary}`).join('\n')}`
+      )
     }
   }
 
@@ -104,7 +112,8 @@ class Look {
     await this.page.emulateMedia({ colorScheme: 'light' })
     await this.page.setViewportSize(NARROW)
     await this.picture(`${name}-narrow`)
-    if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) this.faults.push(`${name} is too wide`)
+    if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
+      this.faults.push(`${name} is too wide`)
     await this.page.setViewportSize(WIDE)
   }
 }

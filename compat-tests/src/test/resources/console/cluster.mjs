@@ -28,7 +28,9 @@ function mouse(page) {
 const hasRow = cells =>
   [...document.querySelectorAll('tbody tr')].some(row => {
     const columns = [...row.closest('table').rows[0].cells].map(each => each.textContent)
-    return Object.entries(cells).every(([name, text]) => new RegExp(`^(${text})$`).test(row.cells[columns.indexOf(name)]?.innerText.trim()))
+    return Object.entries(cells).every(([name, text]) =>
+      new RegExp(`^(${text})$`).test(row.cells[columns.indexOf(name)]?.innerText.trim())
+    )
   })
 
 const SOME_TIME = '[1-9].* (ms|s|min)'
@@ -64,7 +66,11 @@ export async function runningClients(page, look) {
   await fact('Type', 'streams')
   await staysAsItIs('counter')
   await follow('Members')
-  await row({ Client: 'counter-.*', Partitions: 'counter-spread-repartition: 0, 1\nwords: 0, 1', Tasks: 'active: 0_0, 0_1, 1_0, 1_1' })
+  await row({
+    Client: 'counter-.*',
+    Partitions: 'counter-spread-repartition: 0, 1\nwords: 0, 1',
+    Tasks: 'active: 0_0, 0_1, 1_0, 1_1'
+  })
   await look.checkAll('streams-members')
 
   await follow('Groups')

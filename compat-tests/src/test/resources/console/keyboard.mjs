@@ -118,7 +118,14 @@ export class Hands {
 function isSeen() {
   const { outlineStyle, outlineWidth } = getComputedStyle(document.activeElement)
   const { top, bottom, left, right } = document.activeElement.getBoundingClientRect()
-  return outlineStyle !== 'none' && parseFloat(outlineWidth) >= 2 && bottom > 0 && top < innerHeight && right > 0 && left < innerWidth
+  return (
+    outlineStyle !== 'none' &&
+    parseFloat(outlineWidth) >= 2 &&
+    bottom > 0 &&
+    top < innerHeight &&
+    right > 0 &&
+    left < innerWidth
+  )
 }
 
 /**

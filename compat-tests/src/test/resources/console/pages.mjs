@@ -92,7 +92,10 @@ const tests = {
       })
       await step('settings of the topic', async () => {
         await page.getByRole('link', { name: 'Settings' }).last().click()
-        const is = value => row(value).filter({ has: button('Change retention.ms') }).waitFor()
+        const is = value =>
+          row(value)
+            .filter({ has: button('Change retention.ms') })
+            .waitFor()
         await is('86400000')
         await button('Change retention.ms').click()
         await fill('Value', 'ever')
@@ -285,7 +288,8 @@ const tests = {
     await withConsole({ base, pictures }, async (page, look) => {
       const waits = request => request.url().endsWith('overview?after=7')
       await page.route(/api\/overview/, async route => {
-        if (!waits(route.request())) await route.fulfill({ json: { ...(await (await route.fetch()).json()), changes: 7 } })
+        if (!waits(route.request()))
+          await route.fulfill({ json: { ...(await (await route.fetch()).json()), changes: 7 } })
       })
       await Promise.all([page.waitForRequest(waits), look.at('')])
       await Promise.all([page.waitForEvent('requestfailed', waits), hide(page, true)])

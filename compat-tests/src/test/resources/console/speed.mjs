@@ -40,7 +40,10 @@ function watch() {
   const frame = () =>
     new Promise(done =>
       requestAnimationFrame(() => {
-        const seen = isWhole() && { rows: document.querySelectorAll('tbody tr').length, problem: document.querySelector('.problem')?.textContent }
+        const seen = isWhole() && {
+          rows: document.querySelectorAll('tbody tr').length,
+          problem: document.querySelector('.problem')?.textContent
+        }
         setTimeout(() => done(seen))
       })
     )
@@ -65,7 +68,11 @@ async function follow(address) {
 }
 
 const median = times => times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)]
-const print = (name, times) => console.log(name.padEnd(44) + [times[0], median(times), Math.max(...times.slice(1))].map(ms => ms.toFixed(0).padStart(6)).join(''))
+const print = (name, times) =>
+  console.log(
+    name.padEnd(44) +
+      [times[0], median(times), Math.max(...times.slice(1))].map(ms => ms.toFixed(0).padStart(6)).join('')
+  )
 
 /** Prints the times, and fails where the median of a page is above the limit. */
 export async function measure(page, look) {
@@ -98,5 +105,9 @@ export async function measure(page, look) {
     }
     print(`reload ${address || 'overview'}`, loads)
   }
-  assert.deepEqual([...times.keys()].filter(address => median(times.get(address)) > LIMIT_MS), [], `pages take more than ${LIMIT_MS} ms`)
+  assert.deepEqual(
+    [...times.keys()].filter(address => median(times.get(address)) > LIMIT_MS),
+    [],
+    `pages take more than ${LIMIT_MS} ms`
+  )
 }

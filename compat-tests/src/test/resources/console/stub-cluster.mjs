@@ -16,7 +16,9 @@ const START_MS = Date.now()
 const byName = (a, b) => (a < b ? -1 : a > b ? 1 : 0)
 
 function page(items, nameOf, { search = '', after, limit = 100 }) {
-  const found = items.filter(each => nameOf(each).toLowerCase().includes(search.toLowerCase())).sort((a, b) => byName(nameOf(a), nameOf(b)))
+  const found = items
+    .filter(each => nameOf(each).toLowerCase().includes(search.toLowerCase()))
+    .sort((a, b) => byName(nameOf(a), nameOf(b)))
   const from = after == null ? 0 : found.findIndex(each => nameOf(each) > after)
   const some = from < 0 ? [] : found.slice(from, from + Number(limit))
   const isLast = from < 0 || from + some.length >= found.length
@@ -38,7 +40,13 @@ const DEFAULTS = {
   topic: [
     setting('cleanup.policy', 'delete', 'default', 'list', 'What becomes of old segments: delete, compact, or both.'),
     setting('max.message.bytes', '1048588', 'default', 'int', 'The largest record batch that is taken.'),
-    setting('min.insync.replicas', '1', 'default', 'int', 'How many replicas must have a record before it is acknowledged.'),
+    setting(
+      'min.insync.replicas',
+      '1',
+      'default',
+      'int',
+      'How many replicas must have a record before it is acknowledged.'
+    ),
     setting('retention.ms', '604800000', 'default', 'long', 'How long records are kept.')
   ],
   broker: [
@@ -51,27 +59,57 @@ const DEFAULTS = {
 }
 
 function partition(id, records = []) {
-  return { id, leader: 1, replicas: [1, 2, 3], isr: [1, 2, 3], start: 0, end: records.length, size: records.length * 100, records }
+  return {
+    id,
+    leader: 1,
+    replicas: [1, 2, 3],
+    isr: [1, 2, 3],
+    start: 0,
+    end: records.length,
+    size: records.length * 100,
+    records
+  }
 }
 
 const data = text => (text == null ? null : { text })
-const record = (partition, offset, key, value, headers = []) => ({ partition, offset, timestamp: START_MS - 60_000 + Number(offset), key, value, headers })
+const record = (partition, offset, key, value, headers = []) => ({
+  partition,
+  offset,
+  timestamp: START_MS - 60_000 + Number(offset),
+  key,
+  value,
+  headers
+})
 
 function topicsAtFirst() {
   const topics = new Map()
   for (let i = 0; i < 10_000; i++) {
     const name = `topic-${String(i).padStart(4, '0')}`
-    topics.set(name, { name, id: `id-${i}`, internal: false, partitions: Array.from({ length: 10 }, (_, id) => partition(id)) })
+    topics.set(name, {
+      name,
+      id: `id-${i}`,
+      internal: false,
+      partitions: Array.from({ length: 10 }, (_, id) => partition(id))
+    })
   }
   const orders = [0, 1, 2].map(id =>
     partition(
       id,
-      Array.from({ length: 60 }, (_, i) => record(id, i, data(`order-${i}`), data(`{"id":9007199254740993,"goods":["spool",${i}],"note":"${'x'.repeat(i)}"}`)))
+      Array.from({ length: 60 }, (_, i) =>
+        record(
+          id,
+          i,
+          data(`order-${i}`),
+          data(`{"id":9007199254740993,"goods":["spool",${i}],"note":"${'x'.repeat(i)}"}`)
+        )
+      )
     )
   )
   topics.set('orders', { name: 'orders', id: 'BlYzCZ2hQ6uXeWq0wVt1bA', internal: false, partitions: orders })
   const odd = [
-    record(0, 0, data(MARKUP), data(`${MARKUP}\u0000\u001b[31m\nline 2`), [{ key: MARKUP, value: data(RIGHT_TO_LEFT) }]),
+    record(0, 0, data(MARKUP), data(`${MARKUP}\u0000\u001b[31m\nline 2`), [
+      { key: MARKUP, value: data(RIGHT_TO_LEFT) }
+    ]),
     record(0, 1, data(RIGHT_TO_LEFT), { base64: 'AAH/gEE=' }, [{ key: 'trace', value: { base64: '/w==' } }]),
     record(0, 2, null, null)
   ]
@@ -80,26 +118,88 @@ function topicsAtFirst() {
   topics.set('far', { name: 'far', id: 'far', internal: false, partitions: [{ ...far, start: BIG, end: BIG + 1n }] })
   const ill = [0, 1, 2].map(id => ({ ...partition(id), leader: id === 0 ? -1 : 1, isr: id === 2 ? [1, 2, 3] : [1] }))
   topics.set('ill', { name: 'ill', id: 'ill', internal: false, partitions: ill })
-  topics.set('__consumer_offsets', { name: '__consumer_offsets', id: 'offsets', internal: true, partitions: [partition(0)] })
+  topics.set('__consumer_offsets', {
+    name: '__consumer_offsets',
+    id: 'offsets',
+    internal: true,
+    partitions: [partition(0)]
+  })
   return topics
 }
 
 function groupsAtFirst() {
-  const offsets = ends => ends.map((committed, partition) => ({ topic: 'orders', partition, committed, end: 60, lagRecords: 60 - committed, lagMs: (60 - committed) * 1000 }))
-  const member = { id: `consumer-${MARKUP}`, instanceId: null, clientId: MARKUP, host: '/127.0.0.1', assignment: [{ topic: 'orders', partitions: [0, 1, 2] }] }
+  const offsets = ends =>
+    ends.map((committed, partition) => ({
+      topic: 'orders',
+      partition,
+      committed,
+      end: 60,
+      lagRecords: 60 - committed,
+      lagMs: (60 - committed) * 1000
+    }))
+  const member = {
+    id: `consumer-${MARKUP}`,
+    instanceId: null,
+    clientId: MARKUP,
+    host: '/127.0.0.1',
+    assignment: [{ topic: 'orders', partitions: [0, 1, 2] }]
+  }
   const groups = [
-    { id: 'billing', type: 'consumer', state: 'Empty', protocol: 'uniform', coordinator: 1, members: [], offsets: offsets([10, 60, 30]) },
-    { id: MARKUP, type: 'classic', state: 'Stable', protocol: 'range', coordinator: 2, members: [member], offsets: offsets([60, 60, 60]) },
-    { id: 'wide', type: 'classic', state: 'Empty', protocol: '', coordinator: 1, members: [], offsets: offsets(Array(450).fill(60)) },
+    {
+      id: 'billing',
+      type: 'consumer',
+      state: 'Empty',
+      protocol: 'uniform',
+      coordinator: 1,
+      members: [],
+      offsets: offsets([10, 60, 30])
+    },
+    {
+      id: MARKUP,
+      type: 'classic',
+      state: 'Stable',
+      protocol: 'range',
+      coordinator: 2,
+      members: [member],
+      offsets: offsets([60, 60, 60])
+    },
+    {
+      id: 'wide',
+      type: 'classic',
+      state: 'Empty',
+      protocol: '',
+      coordinator: 1,
+      members: [],
+      offsets: offsets(Array(450).fill(60))
+    },
     { id: RIGHT_TO_LEFT, type: 'share', state: 'Empty', protocol: 'simple', coordinator: 3, members: [], offsets: [] }
   ]
   for (let i = 0; i < 5000; i++) {
-    groups.push({ id: `group-${String(i).padStart(4, '0')}`, type: 'classic', state: 'Empty', protocol: '', coordinator: 1, members: [], offsets: [] })
+    groups.push({
+      id: `group-${String(i).padStart(4, '0')}`,
+      type: 'classic',
+      state: 'Empty',
+      protocol: '',
+      coordinator: 1,
+      members: [],
+      offsets: []
+    })
   }
   return new Map(groups.map(group => [group.id, group]))
 }
 
-const RIGHTS = ['createTopics', 'alterCluster', 'describeCluster', 'seeAcls', 'seeUsers', 'seeMoves', 'seeQuorum', 'seeQuotas', 'seeConfigs', 'alterConfigs']
+const RIGHTS = [
+  'createTopics',
+  'alterCluster',
+  'describeCluster',
+  'seeAcls',
+  'seeUsers',
+  'seeMoves',
+  'seeQuorum',
+  'seeQuotas',
+  'seeConfigs',
+  'alterConfigs'
+]
 const MAY = Object.fromEntries(RIGHTS.map(each => [each, true]))
 
 export function cluster() {
@@ -107,12 +207,23 @@ export function cluster() {
   const groups = groupsAtFirst()
   const settings = new Map()
   const users = new Map([['alice', [{ mechanism: 'SCRAM-SHA-512', iterations: 4096 }]]])
-  let acls = [{ principal: `User:${MARKUP}`, host: '*', operation: 'READ', permission: 'ALLOW', resourceType: 'TOPIC', pattern: 'LITERAL', name: 'orders' }]
+  let acls = [
+    {
+      principal: `User:${MARKUP}`,
+      host: '*',
+      operation: 'READ',
+      permission: 'ALLOW',
+      resourceType: 'TOPIC',
+      pattern: 'LITERAL',
+      name: 'orders'
+    }
+  ]
   const quotas = new Map()
   const moves = new Map()
   const subscriptions = new Map()
 
-  const found = (map, name, what) => map.get(name) ?? refuse(404, `UNKNOWN_${what.toUpperCase()}`, `There is no ${what} ${name}.`)
+  const found = (map, name, what) =>
+    map.get(name) ?? refuse(404, `UNKNOWN_${what.toUpperCase()}`, `There is no ${what} ${name}.`)
   const refuse = (status, error, message) => {
     throw new Refusal(status, error, message)
   }
@@ -120,7 +231,9 @@ export function cluster() {
 
   function items(type, name) {
     const own = settings.get(`${type} ${name}`) ?? {}
-    const defaults = DEFAULTS[type].map(each => (each.name in own ? { ...each, value: own[each.name], default: false, source: type } : each))
+    const defaults = DEFAULTS[type].map(each =>
+      each.name in own ? { ...each, value: own[each.name], default: false, source: type } : each
+    )
     const others = Object.keys(own).filter(each => !DEFAULTS[type].some(known => known.name === each))
     return [...defaults, ...others.map(each => setting(each, own[each], type, 'string', ''))]
   }
@@ -132,19 +245,44 @@ export function cluster() {
 
   return {
     get: {
-      me: () => ({ user: null, loginNeeded: false, clusterId: 'Lq3tQbVyTBKxvyqPpXhUqA', nodeId: 1, version: '0.1.0', may: MAY }),
+      me: () => ({
+        user: null,
+        loginNeeded: false,
+        clusterId: 'Lq3tQbVyTBKxvyqPpXhUqA',
+        nodeId: 1,
+        version: '0.1.0',
+        may: MAY
+      }),
       overview: () => {
         const upMs = Date.now() - START_MS
         const rate = 1 + Math.sin(upMs / 5000) / 3
         return {
           controllerId: 2,
-          nodes: [1, 2, 3].map(id => ({ id, host: `kafka-${id}`, port: 9092, rack: id === 1 ? null : MARKUP, roles: ['broker', 'controller'], alive: id !== 3, leaders: 33_000, replicas: 100_000 })),
+          nodes: [1, 2, 3].map(id => ({
+            id,
+            host: `kafka-${id}`,
+            port: 9092,
+            rack: id === 1 ? null : MARKUP,
+            roles: ['broker', 'controller'],
+            alive: id !== 3,
+            leaders: 33_000,
+            replicas: 100_000
+          })),
           topics: topics.size,
           partitions: 100_000,
           underReplicated: 2,
           offline: 1,
           groups: groups.size,
-          self: { bytesIn: 5e3 * upMs * rate, bytesOut: 9e3 * upMs, messagesIn: 40 * upMs, requests: 3 * upMs, connections: 128, heapUsed: 7e7, processCpuMs: upMs * 0.4, uptimeMs: upMs },
+          self: {
+            bytesIn: 5e3 * upMs * rate,
+            bytesOut: 9e3 * upMs,
+            messagesIn: 40 * upMs,
+            requests: 3 * upMs,
+            connections: 128,
+            heapUsed: 7e7,
+            processCpuMs: upMs * 0.4,
+            uptimeMs: upMs
+          },
           disks: [
             { path: '/var/lib/odradek', usedByLogs: 4e11, free: 5e11, total: 1e12 },
             { path: `/data/${MARKUP}`, usedByLogs: 9e11, free: 2e10, total: 1e12 }
@@ -175,7 +313,11 @@ export function cluster() {
         const rest = partitions.some(each => each.id > (some.at(-1)?.id ?? Infinity))
         return {
           ...topic,
-          partitions: { total: partitions.length, items: some.map(({ records, ...each }) => each), next: rest ? some.at(-1).id : null },
+          partitions: {
+            total: partitions.length,
+            items: some.map(({ records, ...each }) => each),
+            next: rest ? some.at(-1).id : null
+          },
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }
         }
       },
@@ -187,20 +329,38 @@ export function cluster() {
           const end = Date.now() + Number(maxWaitMs)
           while (found().length === 0 && Date.now() < end) await new Promise(done => setTimeout(done, 20))
           const next = places.map(([id, at]) => [id, read(partitions[id], BigInt(at), Number(limit)).at(-1)?.offset])
-          return { records: found(), next: Object.fromEntries(next.map(([id, seen], i) => [id, seen == null ? BigInt(places[i][1]) : BigInt(seen) + 1n])) }
+          return {
+            records: found(),
+            next: Object.fromEntries(
+              next.map(([id, seen], i) => [id, seen == null ? BigInt(places[i][1]) : BigInt(seen) + 1n])
+            )
+          }
         }
-        const asked = partition == null ? partitions : [partitions[partition] ?? refuse(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)]
+        const asked =
+          partition == null
+            ? partitions
+            : [
+                partitions[partition] ??
+                  refuse(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)
+              ]
         const some = asked
           .flatMap(each => {
             if (last != null) return each.records.slice(-last)
-            return time == null ? read(each, BigInt(offset), Number(limit)) : each.records.filter(one => one.timestamp >= time)
+            return time == null
+              ? read(each, BigInt(offset), Number(limit))
+              : each.records.filter(one => one.timestamp >= time)
           })
           .sort((a, b) => a.timestamp - b.timestamp)
         const records = last == null ? some.slice(0, limit) : some.slice(-last)
         if (partition == null) return { records, next: Object.fromEntries(asked.map(each => [each.id, each.end])) }
         const [{ start, end }] = asked
         const seen = records.at(-1)?.offset
-        return { records, nextOffset: seen == null ? (offset == null ? end : BigInt(offset)) : BigInt(seen) + 1n, start, end }
+        return {
+          records,
+          nextOffset: seen == null ? (offset == null ? end : BigInt(offset)) : BigInt(seen) + 1n,
+          start,
+          end
+        }
       },
       groups: parameters => {
         const listed = page([...groups.values()], each => each.id, parameters)
@@ -212,9 +372,17 @@ export function cluster() {
         }))
         return { ...listed, items, missing: [] }
       },
-      group: ({ id }) => ({ ...found(groups, id, 'group'), may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true } }),
+      group: ({ id }) => ({
+        ...found(groups, id, 'group'),
+        may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true }
+      }),
       configs: ({ type, name = '' }) => ({ items: items(type, name) }),
-      users: parameters => page([...users].map(([name, mechanisms]) => ({ name, mechanisms })), each => each.name, parameters),
+      users: parameters =>
+        page(
+          [...users].map(([name, mechanisms]) => ({ name, mechanisms })),
+          each => each.name,
+          parameters
+        ),
       acls: parameters => page(acls, each => each.principal, parameters),
       quotas: parameters => page([...quotas.values()], each => JSON.stringify(each.entity), parameters),
       moves: parameters => page([...moves.values()], each => `${each.topic} ${each.partition}`, parameters),
@@ -222,20 +390,49 @@ export function cluster() {
         leaderId: 2,
         epoch: 7,
         highWatermark: BIG,
-        voters: [1, 2, 3].map(id => ({ id, logEndOffset: BIG, lag: id === 3 ? 1200 : 0, lastCaughtUp: Date.now() - (id === 3 ? 90_000 : 100) })),
+        voters: [1, 2, 3].map(id => ({
+          id,
+          logEndOffset: BIG,
+          lag: id === 3 ? 1200 : 0,
+          lastCaughtUp: Date.now() - (id === 3 ? 90_000 : 100)
+        })),
         observers: []
       }),
       'client-metrics/values': parameters =>
-        page([{ clientId: MARKUP, instanceId: 'a', host: '127.0.0.1', name: RIGHT_TO_LEFT, attributes: { topic: MARKUP }, counter: false, value: 0.125 }], each => each.name, parameters),
+        page(
+          [
+            {
+              clientId: MARKUP,
+              instanceId: 'a',
+              host: '127.0.0.1',
+              name: RIGHT_TO_LEFT,
+              attributes: { topic: MARKUP },
+              counter: false,
+              value: 0.125
+            }
+          ],
+          each => each.name,
+          parameters
+        ),
       'client-metrics': parameters => page([...subscriptions.values()], each => each.name, parameters)
     },
 
     post: {
       'topics/create': ({ name, partitions, configs }) => {
         if (topics.has(name)) refuse(409, 'TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
-        if (!/^[\w.-]+$/.test(name)) refuse(400, 'INVALID_TOPIC_EXCEPTION', `The name ${name} has other characters than letters, digits, '.', '_' and '-'.`)
+        if (!/^[\w.-]+$/.test(name))
+          refuse(
+            400,
+            'INVALID_TOPIC_EXCEPTION',
+            `The name ${name} has other characters than letters, digits, '.', '_' and '-'.`
+          )
         const count = partitions < 0 ? 1 : partitions
-        topics.set(name, { name, id: `id of ${name}`, internal: false, partitions: Array.from({ length: count }, (_, id) => partition(id)) })
+        topics.set(name, {
+          name,
+          id: `id of ${name}`,
+          internal: false,
+          partitions: Array.from({ length: count }, (_, id) => partition(id))
+        })
         settings.set(`topic ${name}`, configs)
         return {}
       },
@@ -246,7 +443,8 @@ export function cluster() {
       },
       'topics/partitions': ({ name, count }) => {
         const { partitions } = found(topics, name, 'topic')
-        if (count <= partitions.length) refuse(400, 'INVALID_PARTITIONS', `${name} has ${partitions.length} partitions already.`)
+        if (count <= partitions.length)
+          refuse(400, 'INVALID_PARTITIONS', `${name} has ${partitions.length} partitions already.`)
         for (let id = partitions.length; id < count; id++) partitions.push(partition(id))
         return {}
       },
@@ -260,11 +458,21 @@ export function cluster() {
       'groups/reset': ({ id, topics: wanted, to, preview }) => {
         const group = found(groups, id, 'group')
         if (group.members.length > 0) refuse(409, 'UNKNOWN_MEMBER_ID', `Group ${id} has members: stop them first.`)
-        const asked = group.offsets.filter(each => wanted.some(({ topic, partitions }) => topic === each.topic && (partitions?.includes(each.partition) ?? true)))
-        const goal = each => (to.earliest ? 0 : to.latest ? each.end : (to.offset ?? (to.shift == null ? 5 : each.committed + to.shift)))
-        const offsets = asked.map(each => ({ topic: each.topic, partition: each.partition, from: each.committed, to: goal(each) }))
+        const asked = group.offsets.filter(each =>
+          wanted.some(({ topic, partitions }) => topic === each.topic && (partitions?.includes(each.partition) ?? true))
+        )
+        const goal = each =>
+          to.earliest ? 0 : to.latest ? each.end : (to.offset ?? (to.shift == null ? 5 : each.committed + to.shift))
+        const offsets = asked.map(each => ({
+          topic: each.topic,
+          partition: each.partition,
+          from: each.committed,
+          to: goal(each)
+        }))
         if (!preview) {
-          asked.forEach((each, i) => Object.assign(each, { committed: offsets[i].to, lagRecords: each.end - offsets[i].to }))
+          asked.forEach((each, i) =>
+            Object.assign(each, { committed: offsets[i].to, lagRecords: each.end - offsets[i].to })
+          )
         }
         return { offsets }
       },
@@ -274,13 +482,20 @@ export function cluster() {
         return {}
       },
       'configs/alter': ({ type, name, set, delete: gone }) => {
-        if (set['retention.ms'] === 'ever') refuse(400, 'INVALID_CONFIG', 'Invalid value ever for configuration retention.ms: Not a number of type LONG')
+        if (set['retention.ms'] === 'ever')
+          refuse(400, 'INVALID_CONFIG', 'Invalid value ever for configuration retention.ms: Not a number of type LONG')
         const own = { ...settings.get(`${type} ${name}`), ...set }
         gone.forEach(each => delete own[each])
         settings.set(`${type} ${name}`, own)
         if (type === 'client-metrics') {
           if (Object.keys(own).length === 0) subscriptions.delete(name)
-          else subscriptions.set(name, { name, metrics: own.metrics ?? '', intervalMs: own['interval.ms'] ?? '300000', match: own.match ?? '' })
+          else
+            subscriptions.set(name, {
+              name,
+              metrics: own.metrics ?? '',
+              intervalMs: own['interval.ms'] ?? '300000',
+              match: own.match ?? ''
+            })
         }
         return {}
       },
@@ -300,7 +515,9 @@ export function cluster() {
         return {}
       },
       'acls/delete': acl => {
-        acls = acls.filter(each => JSON.stringify(Object.entries(each).sort()) !== JSON.stringify(Object.entries(acl).sort()))
+        acls = acls.filter(
+          each => JSON.stringify(Object.entries(each).sort()) !== JSON.stringify(Object.entries(acl).sort())
+        )
         return {}
       },
       'quotas/alter': ({ entity, set, delete: gone }) => {
@@ -313,7 +530,16 @@ export function cluster() {
       },
       'moves/start': ({ topic, partition, replicas }) => {
         found(topics, topic, 'topic')
-        moves.set(`${topic} ${partition}`, { topic, partition, replicas: [...new Set([...replicas, 1, 2, 3])], isr: [1, 2, 3], size: 4e9, copied: { 4: 1e9 }, adding: replicas.filter(id => id > 3), removing: [1, 2, 3].filter(id => !replicas.includes(id)) })
+        moves.set(`${topic} ${partition}`, {
+          topic,
+          partition,
+          replicas: [...new Set([...replicas, 1, 2, 3])],
+          isr: [1, 2, 3],
+          size: 4e9,
+          copied: { 4: 1e9 },
+          adding: replicas.filter(id => id > 3),
+          removing: [1, 2, 3].filter(id => !replicas.includes(id))
+        })
         return {}
       },
       'moves/cancel': ({ topic, partition }) => {

@@ -7,7 +7,13 @@ import { cluster, Refusal } from './stub-cluster.mjs'
 
 const [port, ...folders] = process.argv.slice(2)
 
-const TYPES = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.txt': 'text/plain' }
+const TYPES = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+  '.txt': 'text/plain'
+}
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; " +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -18,7 +24,11 @@ createServer(async (request, response) => {
   const address = new URL(request.url, `http://${request.headers.host}`)
   const path = address.pathname === '/' ? '/console/index.html' : address.pathname
   if (path.startsWith('/console/api/')) {
-    const { status, body } = await answer(request, path.slice('/console/api/'.length), Object.fromEntries(address.searchParams))
+    const { status, body } = await answer(
+      request,
+      path.slice('/console/api/'.length),
+      Object.fromEntries(address.searchParams)
+    )
     response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
     response.end(written(body))
     return
@@ -51,11 +61,13 @@ async function answer(request, path, parameters) {
 
 async function posted(request) {
   const { 'content-type': type, 'x-odradek-console': mark } = request.headers
-  if (type !== 'application/json' || mark !== '1') throw new Refusal(403, 'BAD_REQUEST', 'Such a request comes from another site.')
+  if (type !== 'application/json' || mark !== '1')
+    throw new Refusal(403, 'BAD_REQUEST', 'Such a request comes from another site.')
   let text = ''
   for await (const piece of request) text += piece
   return JSON.parse(text)
 }
 
 /** Offsets past 2^53 are BigInts here. */
-const written = body => JSON.stringify(body, (_, value) => (typeof value === 'bigint' ? `big:${value}` : value)).replace(/"big:(\d+)"/g, '$1')
+const written = body =>
+  JSON.stringify(body, (_, value) => (typeof value === 'bigint' ? `big:${value}` : value)).replace(/"big:(\d+)"/g, '$1')

@@ -44,7 +44,10 @@ function Console() {
   }, [])
   return h(Loaded, {
     from: me,
-    children: known => (known.loginNeeded ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload }) : h(Shell, { key: known.user, me: known, reload: me.reload }))
+    children: known =>
+      known.loginNeeded
+        ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload })
+        : h(Shell, { key: known.user, me: known, reload: me.reload })
   })
 }
 
@@ -77,14 +80,25 @@ function Side({ me, first, reload }) {
   return h(
     'header',
     { class: isOpen ? 'side open' : 'side' },
-    h('a', { class: 'home', href: to([]) }, h('img', { src: '/console/spool.svg', alt: '', width: 22, height: 22 }), 'Odradek'),
+    h(
+      'a',
+      { class: 'home', href: to([]) },
+      h('img', { src: '/console/spool.svg', alt: '', width: 22, height: 22 }),
+      'Odradek'
+    ),
     h('button', { type: 'button', class: 'menu', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) }, 'Menu'),
     h(
       'nav',
       { 'aria-label': 'Pages of the console' },
       Object.entries(PAGES)
         .filter(([, { may }]) => may === undefined || me.may[may])
-        .map(([path, { name }]) => h('a', { key: path, href: to(path === '' ? [] : [path]), 'aria-current': path === first ? 'page' : undefined }, name))
+        .map(([path, { name }]) =>
+          h(
+            'a',
+            { key: path, href: to(path === '' ? [] : [path]), 'aria-current': path === first ? 'page' : undefined },
+            name
+          )
+        )
     ),
     h(
       'div',
@@ -98,7 +112,13 @@ function Side({ me, first, reload }) {
   )
 }
 
-const Nowhere = () => h('div', null, h('h1', { tabIndex: -1 }, 'There is no such page'), h('p', null, h('a', { href: to([]) }, 'To the overview')))
+const Nowhere = () =>
+  h(
+    'div',
+    null,
+    h('h1', { tabIndex: -1 }, 'There is no such page'),
+    h('p', null, h('a', { href: to([]) }, 'To the overview'))
+  )
 
 function useTitle(names) {
   const title = [...names.filter(Boolean).map(plain), 'Odradek'].join(' – ')

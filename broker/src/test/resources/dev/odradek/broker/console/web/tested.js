@@ -1,1 +1,1 @@
-export const tested = true;
+export const tested = true

@@ -12,7 +12,12 @@ export function ClientMetrics({ route, me }) {
     '': ['Subscriptions', () => h(Subscriptions, { route, me })],
     ...(me.may.describeCluster && { values: ['Values', () => h(Values, { route, me })] })
   }
-  return h('div', null, h('h1', { tabIndex: -1 }, 'Metrics of clients'), h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages }))
+  return h(
+    'div',
+    null,
+    h('h1', { tabIndex: -1 }, 'Metrics of clients'),
+    h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages })
+  )
 }
 
 function Values({ route, me }) {
@@ -59,12 +64,18 @@ function Subscriptions({ route, me }) {
           name: 'Change',
           cell: each =>
             mayAlter && [
-              h(Opener, { key: 'change', label: 'Change', name: `Change ${plain(each.name)}` }, onClose => h(Alter, { subscription: each, onClose, onDone: reload })),
-              h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${plain(each.name)}` }, onClose => h(Delete, { name: each.name, onClose, onDone: reload }))
+              h(Opener, { key: 'change', label: 'Change', name: `Change ${plain(each.name)}` }, onClose =>
+                h(Alter, { subscription: each, onClose, onDone: reload })
+              ),
+              h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${plain(each.name)}` }, onClose =>
+                h(Delete, { name: each.name, onClose, onDone: reload })
+              )
             ]
         }
       ],
-      bar: reload => mayAlter && h(Opener, { label: 'Add a subscription', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
+      bar: reload =>
+        mayAlter &&
+        h(Opener, { label: 'Add a subscription', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
     })
   )
 }
@@ -72,7 +83,8 @@ function Subscriptions({ route, me }) {
 /** Settings that are lists come as an array, or with commas. */
 const listed = value => [value ?? []].flat().join(',')
 
-const Lines = ({ text, none = 'none' }) => (listed(text) === '' ? none : h('code', null, h(Typed, { text: listed(text).replaceAll(',', ', ') })))
+const Lines = ({ text, none = 'none' }) =>
+  listed(text) === '' ? none : h('code', null, h(Typed, { text: listed(text).replaceAll(',', ', ') }))
 
 function Alter({ subscription, ...dialog }) {
   const body = ({ name = subscription?.name, ...fields }) => ({
@@ -90,13 +102,41 @@ function Alter({ subscription, ...dialog }) {
       ...dialog
     },
     !subscription && h(Field, { label: 'Name', name: 'name', required: true, autofocus: true }),
-    h(Field, { label: 'Metrics', name: 'metrics', defaultValue: listed(subscription?.metrics), placeholder: 'org.apache.kafka.producer.', hint: 'Beginnings of names, with commas; * is all.' }),
-    h(Field, { label: 'Interval in ms', name: 'interval.ms', type: 'number', min: 100, max: 3_600_000, defaultValue: subscription?.intervalMs, placeholder: '300000' }),
-    h(Field, { label: 'Clients', name: 'match', defaultValue: listed(subscription?.match), placeholder: 'client_id=orders.*', hint: 'All of them when it is empty.' })
+    h(Field, {
+      label: 'Metrics',
+      name: 'metrics',
+      defaultValue: listed(subscription?.metrics),
+      placeholder: 'org.apache.kafka.producer.',
+      hint: 'Beginnings of names, with commas; * is all.'
+    }),
+    h(Field, {
+      label: 'Interval in ms',
+      name: 'interval.ms',
+      type: 'number',
+      min: 100,
+      max: 3_600_000,
+      defaultValue: subscription?.intervalMs,
+      placeholder: '300000'
+    }),
+    h(Field, {
+      label: 'Clients',
+      name: 'match',
+      defaultValue: listed(subscription?.match),
+      placeholder: 'client_id=orders.*',
+      hint: 'All of them when it is empty.'
+    })
   )
 }
 
 function Delete({ name, ...dialog }) {
-  const act = sends('configs/alter', () => ({ type: 'client-metrics', name, set: {}, delete: SETTINGS }), () => `${name} was deleted.`)
-  return h(Ask, { title: `Delete ${plain(name)}`, action: 'Delete', typed: name, act, ...dialog }, h('p', null, 'Clients are no longer asked for these metrics.'))
+  const act = sends(
+    'configs/alter',
+    () => ({ type: 'client-metrics', name, set: {}, delete: SETTINGS }),
+    () => `${name} was deleted.`
+  )
+  return h(
+    Ask,
+    { title: `Delete ${plain(name)}`, action: 'Delete', typed: name, act, ...dialog },
+    h('p', null, 'Clients are no longer asked for these metrics.')
+  )
 }

@@ -27,7 +27,9 @@ export function Group({ route }) {
           pages: {
             '': ['Offsets', () => h(Offsets, { group, reload: from.reload })],
             members: ['Members', () => h(Members, { members: group.members })],
-            ...(group.may.seeConfigs && { settings: ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: group.may.alterConfigs })] })
+            ...(group.may.seeConfigs && {
+              settings: ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: group.may.alterConfigs })]
+            })
           }
         })
     })
@@ -51,7 +53,9 @@ function Offsets({ group, reload }) {
           ['Coordinator', group.coordinator == null ? '–' : `node ${group.coordinator}`]
         ]
       }),
-      may.reset && offsets.length > 0 && h(Opener, { label: 'Reset offsets' }, onClose => h(Reset, { group, onClose, onDone: reload })),
+      may.reset &&
+        offsets.length > 0 &&
+        h(Opener, { label: 'Reset offsets' }, onClose => h(Reset, { group, onClose, onDone: reload })),
       may.delete && h(Opener, { label: 'Delete', kind: 'danger' }, onClose => h(Delete, { id, onClose }))
     ),
     offsets.length === 0
@@ -63,11 +67,18 @@ function Offsets({ group, reload }) {
           rows: behind,
           keyOf: each => `${each.partition} ${each.topic}`,
           columns: [
-            { name: 'Topic', cell: each => h('a', { href: to(['topics', each.topic]) }, h(Typed, { text: each.topic })) },
+            {
+              name: 'Topic',
+              cell: each => h('a', { href: to(['topics', each.topic]) }, h(Typed, { text: each.topic }))
+            },
             { name: 'Partition', cell: each => each.partition, isNumber: true },
             { name: 'Lag', cell: each => count(each.lagRecords), isNumber: true },
             { name: 'Lag in time', cell: each => duration(each.lagMs), isNumber: true },
-            { name: group.type === 'share' ? 'Start offset' : 'Committed', cell: each => (each.committed == null ? '–' : String(each.committed)), isNumber: true },
+            {
+              name: group.type === 'share' ? 'Start offset' : 'Committed',
+              cell: each => (each.committed == null ? '–' : String(each.committed)),
+              isNumber: true
+            },
             { name: 'End', cell: each => (each.end == null ? '–' : String(each.end)), isNumber: true }
           ]
         })
@@ -95,19 +106,35 @@ const Members = ({ members }) =>
 const Assignment = ({ assignment }) =>
   assignment.length === 0
     ? 'none'
-    : h('ul', { class: 'plain' }, assignment.map(({ topic, partitions }) => h('li', { key: topic }, h(Typed, { text: topic }), ': ', partitions.join(', '))))
+    : h(
+        'ul',
+        { class: 'plain' },
+        assignment.map(({ topic, partitions }) =>
+          h('li', { key: topic }, h(Typed, { text: topic }), ': ', partitions.join(', '))
+        )
+      )
 
 /** Of a member of a Streams group, by their role. */
 function Tasks({ tasks }) {
   const roles = Object.entries(tasks).filter(([, names]) => names.length > 0)
-  return roles.length === 0 ? 'none' : h('ul', { class: 'plain' }, roles.map(([role, names]) => h('li', { key: role }, `${role}: `, h(Typed, { text: names.join(', ') }))))
+  return roles.length === 0
+    ? 'none'
+    : h(
+        'ul',
+        { class: 'plain' },
+        roles.map(([role, names]) => h('li', { key: role }, `${role}: `, h(Typed, { text: names.join(', ') })))
+      )
 }
 
 function Delete({ id, onClose }) {
-  const act = sends('groups/delete', () => ({ id }), () => {
-    go(to(['groups']))
-    return `Group ${id} was deleted.`
-  })
+  const act = sends(
+    'groups/delete',
+    () => ({ id }),
+    () => {
+      go(to(['groups']))
+      return `Group ${id} was deleted.`
+    }
+  )
   return h(
     Ask,
     { title: `Delete ${plain(id)}`, action: 'Delete', typed: id, act, onClose },

@@ -15,7 +15,9 @@ export function Groups({ route, me }) {
       route,
       keyOf: group => group.id,
       empty: me.user == null ? 'No consumer has joined a group yet.' : 'There is no group that you may see.',
-      above: ({ missing = [] }) => missing.length > 0 && h('p', { class: 'problem' }, `Without those of node ${missing.join(', ')}, which did not answer.`),
+      above: ({ missing = [] }) =>
+        missing.length > 0 &&
+        h('p', { class: 'problem' }, `Without those of node ${missing.join(', ')}, which did not answer.`),
       columns: () => [
         { name: 'Id', cell: group => h('a', { href: to(['groups', group.id]) }, h(Typed, { text: group.id })) },
         { name: 'Lag', cell: group => count(group.lagRecords), isNumber: true },

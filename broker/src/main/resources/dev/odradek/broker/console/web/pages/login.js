@@ -27,13 +27,21 @@ export function Login({ obstacle, onDone }) {
     { class: 'login' },
     h('img', { src: '/console/spool.svg', alt: '', width: 40, height: 40 }),
     h('h1', null, 'Odradek'),
-    obstacle ? h(Problem, { failure: { message: obstacle } }) : h('p', null, 'Log in with the name and password that your Kafka clients use.'),
+    obstacle
+      ? h(Problem, { failure: { message: obstacle } })
+      : h('p', null, 'Log in with the name and password that your Kafka clients use.'),
     !obstacle &&
       h(
         'form',
         { ref: form, onSubmit: submitted },
         h(Field, { label: 'User', name: 'user', required: true, autocomplete: 'username' }),
-        h(Field, { label: 'Password', name: 'password', type: 'password', required: true, autocomplete: 'current-password' }),
+        h(Field, {
+          label: 'Password',
+          name: 'password',
+          type: 'password',
+          required: true,
+          autocomplete: 'current-password'
+        }),
         failure && h(Problem, { failure }),
         h('button', { class: 'main' }, 'Log in')
       )

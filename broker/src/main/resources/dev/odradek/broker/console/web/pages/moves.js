@@ -26,17 +26,25 @@ export function Moves({ route, me }) {
         { name: 'Replicas', cell: move => move.replicas.join(', ') },
         { name: 'Coming', cell: move => move.adding.join(', ') || 'none' },
         { name: 'Going', cell: move => move.removing.join(', ') || 'none' },
-        { name: 'Copied', cell: move => Object.entries(move.copied).map(([node, copied]) => h(Copied, { key: node, move, node, copied })) },
+        {
+          name: 'Copied',
+          cell: move =>
+            Object.entries(move.copied).map(([node, copied]) => h(Copied, { key: node, move, node, copied }))
+        },
         {
           name: 'Change',
           cell: move =>
             mayAlter &&
-            h(Opener, { label: 'Cancel', name: `Cancel the move of ${plain(move.topic)}, partition ${move.partition}` }, onClose =>
-              h(Cancel, { move, onClose, onDone: reload })
+            h(
+              Opener,
+              { label: 'Cancel', name: `Cancel the move of ${plain(move.topic)}, partition ${move.partition}` },
+              onClose => h(Cancel, { move, onClose, onDone: reload })
             )
         }
       ],
-      bar: reload => mayAlter && h(Opener, { label: 'Move a partition', kind: 'main' }, onClose => h(Start, { onClose, onDone: reload }))
+      bar: reload =>
+        mayAlter &&
+        h(Opener, { label: 'Move a partition', kind: 'main' }, onClose => h(Start, { onClose, onDone: reload }))
     })
   )
 }
@@ -44,7 +52,12 @@ export function Moves({ route, me }) {
 function Copied({ move, node, copied }) {
   if (move.isr.includes(Number(node))) return h('div', null, `node ${node}: in sync`)
   if (copied == null || move.size == null) return h('div', null, `node ${node}: unknown`)
-  return h('label', { class: 'copied' }, h('progress', { value: copied, max: Math.max(1, move.size) }), `node ${node}: ${bytes(copied)} of ${bytes(move.size)}`)
+  return h(
+    'label',
+    { class: 'copied' },
+    h('progress', { value: copied, max: Math.max(1, move.size) }),
+    `node ${node}: ${bytes(copied)} of ${bytes(move.size)}`
+  )
 }
 
 function Start(dialog) {
@@ -59,13 +72,24 @@ function Start(dialog) {
     },
     h(Field, { label: 'Topic', name: 'topic', required: true, autofocus: true }),
     h(Field, { label: 'Partition', name: 'partition', type: 'number', min: 0, required: true }),
-    h(Field, { label: 'Replicas', name: 'replicas', required: true, pattern: '[0-9, ]+', placeholder: '2, 3, 1', hint: 'Ids of nodes; the first is the preferred leader.' })
+    h(Field, {
+      label: 'Replicas',
+      name: 'replicas',
+      required: true,
+      pattern: '[0-9, ]+',
+      placeholder: '2, 3, 1',
+      hint: 'Ids of nodes; the first is the preferred leader.'
+    })
   )
 }
 
 function Cancel({ move, ...dialog }) {
   const { topic, partition } = move
-  const act = sends('moves/cancel', () => ({ topic, partition }), () => `Partition ${partition} of ${topic} stays where it was.`)
+  const act = sends(
+    'moves/cancel',
+    () => ({ topic, partition }),
+    () => `Partition ${partition} of ${topic} stays where it was.`
+  )
   return h(
     Ask,
     { title: 'Cancel a move', action: 'Cancel the move', act, ...dialog },

@@ -26,7 +26,12 @@ export function Overview() {
     samples = [...samples.filter(each => at - each.at < SPAN_MS), { at, self }]
     drawn(at)
   }, [self])
-  return h('div', null, h('h1', { tabIndex: -1 }, 'Overview'), h(Loaded, { from, children: data => h(Cluster, { data }) }))
+  return h(
+    'div',
+    null,
+    h('h1', { tabIndex: -1 }, 'Overview'),
+    h(Loaded, { from, children: data => h(Cluster, { data }) })
+  )
 }
 
 function Cluster({ data }) {
@@ -52,7 +57,10 @@ function Cluster({ data }) {
       keyOf: node => node.id,
       columns: [
         { name: 'Id', cell: node => node.id, isNumber: true },
-        { name: 'State', cell: node => (node.alive === false ? h(Badge, { kind: 'bad' }, 'down') : node.alive ? 'alive' : 'unknown') },
+        {
+          name: 'State',
+          cell: node => (node.alive === false ? h(Badge, { kind: 'bad' }, 'down') : node.alive ? 'alive' : 'unknown')
+        },
         { name: 'Address', cell: node => node.host != null && h(Typed, { text: `${node.host}:${node.port}` }) },
         { name: 'Rack', cell: node => (node.rack == null ? '–' : h(Typed, { text: node.rack })) },
         { name: 'Roles', cell: node => node.roles.join(', ') },
@@ -95,7 +103,11 @@ function Used({ part }) {
   return h(
     'span',
     { class: part > DISK_FULL ? 'used bad' : 'used' },
-    h('svg', { viewBox: '0 0 100 8', preserveAspectRatio: 'none', 'aria-hidden': true }, h('rect', { width: percent, height: 8 })),
+    h(
+      'svg',
+      { viewBox: '0 0 100 8', preserveAspectRatio: 'none', 'aria-hidden': true },
+      h('rect', { width: percent, height: 8 })
+    ),
     `${percent} %`
   )
 }
@@ -105,12 +117,26 @@ function Troubles({ data }) {
   const down = data.nodes.filter(node => node.alive === false).map(node => node.id)
   const topics = h('a', { href: to(['topics'], { troubled: true, internal: true }) }, 'Show the topics')
   const troubles = [
-    data.offline > 0 && ['bad', `${counted(data.offline, 'partition')} offline: no leader serves producers and consumers.`, topics],
+    data.offline > 0 && [
+      'bad',
+      `${counted(data.offline, 'partition')} offline: no leader serves producers and consumers.`,
+      topics
+    ],
     down.length > 0 && ['bad', `Down: node ${down.join(', ')}.`],
-    ...data.disks.filter(disk => disk.failure).map(disk => ['bad', `Log directory ${disk.path} is offline: ${disk.failure}`]),
-    ...data.disks.filter(isStalled).map(disk => ['bad', `Log directory ${disk.path} is stalled: its disk does not respond.`]),
-    data.underReplicated > 0 && ['warn', `${counted(data.underReplicated, 'partition')} under-replicated: a replica is behind or down.`, topics],
-    ...data.disks.filter(disk => usedPart(disk) > DISK_FULL).map(disk => ['warn', `Only ${bytes(disk.free)} left for ${disk.path}.`])
+    ...data.disks
+      .filter(disk => disk.failure)
+      .map(disk => ['bad', `Log directory ${disk.path} is offline: ${disk.failure}`]),
+    ...data.disks
+      .filter(isStalled)
+      .map(disk => ['bad', `Log directory ${disk.path} is stalled: its disk does not respond.`]),
+    data.underReplicated > 0 && [
+      'warn',
+      `${counted(data.underReplicated, 'partition')} under-replicated: a replica is behind or down.`,
+      topics
+    ],
+    ...data.disks
+      .filter(disk => usedPart(disk) > DISK_FULL)
+      .map(disk => ['warn', `Only ${bytes(disk.free)} left for ${disk.path}.`])
   ].filter(Boolean)
   return troubles.length === 0
     ? h('p', { class: 'fine' }, 'Every partition has a leader and all its replicas in sync.')

@@ -13,7 +13,12 @@ export function Quorum() {
     h(Loaded, {
       from,
       children: quorum => [
-        quorum.leaderId < 0 && h('ul', { key: 'troubles', class: 'troubles' }, h('li', { class: 'bad' }, 'No leader: nothing in the cluster can be changed.')),
+        quorum.leaderId < 0 &&
+          h(
+            'ul',
+            { key: 'troubles', class: 'troubles' },
+            h('li', { class: 'bad' }, 'No leader: nothing in the cluster can be changed.')
+          ),
         h(Facts, {
           key: 'facts',
           facts: [
@@ -47,4 +52,5 @@ const Replicas = ({ caption, replicas, leader }) =>
     ]
   })
 
-const caughtUp = ms => (ms == null || ms < 0 ? '–' : `${time(ms)} (${duration(Math.max(0, Date.now() - Number(ms)))} ago)`)
+const caughtUp = ms =>
+  ms == null || ms < 0 ? '–' : `${time(ms)} (${duration(Math.max(0, Date.now() - Number(ms)))} ago)`

@@ -19,7 +19,9 @@ const LIMITS = [
 
 const nameOf = entity =>
   KINDS.filter(([kind]) => kind in entity)
-    .map(([kind, label]) => (entity[kind] === null ? `default ${label.toLowerCase()}` : `${label.toLowerCase()} ${entity[kind]}`))
+    .map(([kind, label]) =>
+      entity[kind] === null ? `default ${label.toLowerCase()}` : `${label.toLowerCase()} ${entity[kind]}`
+    )
     .join(', ')
 
 export function Quotas({ route, me }) {
@@ -38,22 +40,34 @@ export function Quotas({ route, me }) {
         { name: 'For', cell: quota => h(Typed, { text: nameOf(quota.entity) }) },
         {
           name: 'Limits',
-          cell: quota => h('ul', { class: 'plain' }, Object.entries(quota.values).map(([name, value]) => h('li', { key: name }, h('code', null, name), ` ${value}`)))
+          cell: quota =>
+            h(
+              'ul',
+              { class: 'plain' },
+              Object.entries(quota.values).map(([name, value]) =>
+                h('li', { key: name }, h('code', null, name), ` ${value}`)
+              )
+            )
         },
         {
           name: 'Change',
           cell: quota =>
             mayAlter && [
-              h(Opener, { key: 'change', label: 'Change', name: `Change quota of ${plain(nameOf(quota.entity))}` }, onClose =>
-                h(Alter, { quota, onClose, onDone: reload })
+              h(
+                Opener,
+                { key: 'change', label: 'Change', name: `Change quota of ${plain(nameOf(quota.entity))}` },
+                onClose => h(Alter, { quota, onClose, onDone: reload })
               ),
-              h(Opener, { key: 'delete', label: 'Delete', name: `Delete quota of ${plain(nameOf(quota.entity))}` }, onClose =>
-                h(Delete, { quota, onClose, onDone: reload })
+              h(
+                Opener,
+                { key: 'delete', label: 'Delete', name: `Delete quota of ${plain(nameOf(quota.entity))}` },
+                onClose => h(Delete, { quota, onClose, onDone: reload })
               )
             ]
         }
       ],
-      bar: reload => mayAlter && h(Opener, { label: 'Set a quota', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
+      bar: reload =>
+        mayAlter && h(Opener, { label: 'Set a quota', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
     })
   )
 }
@@ -76,9 +90,16 @@ function Alter({ quota, ...dialog }) {
       act: sends('quotas/alter', body, ({ entity }) => `The quota of ${nameOf(entity)} holds from now on.`),
       ...dialog
     },
-    !quota && h('p', null, 'For a user, a client id, both, or an IP address; * is the default of all that have none of their own.'),
+    !quota &&
+      h(
+        'p',
+        null,
+        'For a user, a client id, both, or an IP address; * is the default of all that have none of their own.'
+      ),
     !quota && KINDS.map(([kind, label]) => h(Field, { key: kind, label, name: kind })),
-    LIMITS.map(([name, label]) => h(Field, { key: name, label, name, type: 'number', min: 0, step: 'any', defaultValue: quota?.values[name] ?? '' }))
+    LIMITS.map(([name, label]) =>
+      h(Field, { key: name, label, name, type: 'number', min: 0, step: 'any', defaultValue: quota?.values[name] ?? '' })
+    )
   )
 }
 
@@ -90,7 +111,11 @@ function entityOf(fields) {
 
 function Delete({ quota, ...dialog }) {
   const { entity, values } = quota
-  const act = sends('quotas/alter', () => ({ entity, set: {}, delete: Object.keys(values) }), () => `The quota of ${nameOf(entity)} was deleted.`)
+  const act = sends(
+    'quotas/alter',
+    () => ({ entity, set: {}, delete: Object.keys(values) }),
+    () => `The quota of ${nameOf(entity)} was deleted.`
+  )
   return h(
     Ask,
     { title: 'Delete a quota', action: 'Delete', typed: nameOf(entity), act, ...dialog },

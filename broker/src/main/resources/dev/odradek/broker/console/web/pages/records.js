@@ -21,7 +21,10 @@ const FROM = [
 /** What the page with these parameters asks first. */
 export function recordsRequest(topic, { partition, from = 'last', at, limit = LIMIT }) {
   if (from === 'live') return liveRequest(topic, partition)
-  return ['records', from === 'places' ? { topic, limit, from: at } : { topic, partition, limit, [from]: from === 'last' ? limit : at }]
+  return [
+    'records',
+    from === 'places' ? { topic, limit, from: at } : { topic, partition, limit, [from]: from === 'last' ? limit : at }
+  ]
 }
 
 export function Records({ topic, route }) {
@@ -32,7 +35,9 @@ export function Records({ topic, route }) {
     'div',
     null,
     h(Choice, { topic, parameters, readAgain: () => setTurn(n => n + 1) }),
-    from === 'live' ? h(Live, { topic: topic.name, partition, format: as }) : h(Stored, { key: turn, topic: topic.name, parameters, format: as })
+    from === 'live'
+      ? h(Live, { topic: topic.name, partition, format: as })
+      : h(Stored, { key: turn, topic: topic.name, parameters, format: as })
   )
 }
 
@@ -67,9 +72,31 @@ function Choice({ topic, parameters, readAgain }) {
   return h(
     'form',
     { ref: form, class: 'bar', onSubmit: submitted, action: address },
-    h(Field, { label: 'Partition', name: 'partition', type: 'number', min: 0, max: topic.partitions.total - 1, defaultValue: parameters.partition, placeholder: 'all' }),
-    h(Field, { label: 'From', name: 'from', options: FROM, defaultValue: asked, onChange: event => setFrom(event.target.value) }),
-    from === 'offset' && h(Field, { key: 'offset', label: 'Offset', name: 'at', inputMode: 'numeric', required: true, defaultValue: parameters.from === from ? parameters.at : '0' }),
+    h(Field, {
+      label: 'Partition',
+      name: 'partition',
+      type: 'number',
+      min: 0,
+      max: topic.partitions.total - 1,
+      defaultValue: parameters.partition,
+      placeholder: 'all'
+    }),
+    h(Field, {
+      label: 'From',
+      name: 'from',
+      options: FROM,
+      defaultValue: asked,
+      onChange: event => setFrom(event.target.value)
+    }),
+    from === 'offset' &&
+      h(Field, {
+        key: 'offset',
+        label: 'Offset',
+        name: 'at',
+        inputMode: 'numeric',
+        required: true,
+        defaultValue: parameters.from === from ? parameters.at : '0'
+      }),
     from === 'time' &&
       h(Field, {
         key: 'time',
@@ -78,12 +105,21 @@ function Choice({ topic, parameters, readAgain }) {
         type: 'datetime-local',
         step: 1,
         required: true,
-        defaultValue: time(parameters.from === from ? parameters.at : Date.now() - 3_600_000).slice(0, 19).replace(' ', 'T')
+        defaultValue: time(parameters.from === from ? parameters.at : Date.now() - 3_600_000)
+          .slice(0, 19)
+          .replace(' ', 'T')
       }),
-    from !== 'live' && h(Field, { label: 'At most', name: 'limit', options: ['50', '100', '200', '500'], defaultValue: parameters.limit ?? String(LIMIT) }),
+    from !== 'live' &&
+      h(Field, {
+        label: 'At most',
+        name: 'limit',
+        options: ['50', '100', '200', '500'],
+        defaultValue: parameters.limit ?? String(LIMIT)
+      }),
     h(Field, { label: 'Show', name: 'as', options: FORMATS, defaultValue: parameters.as ?? '' }),
     h('button', { class: 'main' }, 'Read'),
-    topic.may.write && h(Opener, { label: 'Produce a record' }, onClose => h(Produce, { topic, onClose, onDone: readAgain })),
+    topic.may.write &&
+      h(Opener, { label: 'Produce a record' }, onClose => h(Produce, { topic, onClose, onDone: readAgain })),
     failure && h(Problem, { failure })
   )
 }
@@ -94,14 +130,26 @@ function Stored({ topic, parameters, format }) {
   return h(Loaded, {
     from: server,
     children: ({ records, start, end, nextOffset, next }) => [
-      start != null && h('p', { key: 'range' }, `Partition ${partition} has offsets from ${start} to ${end}, the end not included.`),
-      records.length > 0 ? h(Rows, { key: 'rows', records: from === 'last' ? records.toReversed() : records, format }) : h(Empty, { key: 'empty' }, 'There is no record there.'),
+      start != null &&
+        h('p', { key: 'range' }, `Partition ${partition} has offsets from ${start} to ${end}, the end not included.`),
+      records.length > 0
+        ? h(Rows, { key: 'rows', records: from === 'last' ? records.toReversed() : records, format })
+        : h(Empty, { key: 'empty' }, 'There is no record there.'),
       from !== 'last' &&
         (next ? records.length === Number(limit) : nextOffset < end) &&
         h(
           'nav',
           { key: 'pager', class: 'pager', 'aria-label': 'Pages' },
-          h('a', { href: to(['topics', topic, 'records'], { ...parameters, ...(next ? { from: 'places', at: places(next) } : { from: 'offset', at: nextOffset }) }) }, 'Next records')
+          h(
+            'a',
+            {
+              href: to(['topics', topic, 'records'], {
+                ...parameters,
+                ...(next ? { from: 'places', at: places(next) } : { from: 'offset', at: nextOffset })
+              })
+            },
+            'Next records'
+          )
         )
     ]
   })
@@ -112,7 +160,13 @@ function Live({ topic, partition, format }) {
   return h(
     'div',
     null,
-    failure ? h(Problem, { failure }) : h('p', { class: isLive ? 'live' : 'loading', role: 'status' }, isLive ? 'Live: the newest record is on top.' : 'Loading …'),
+    failure
+      ? h(Problem, { failure })
+      : h(
+          'p',
+          { class: isLive ? 'live' : 'loading', role: 'status' },
+          isLive ? 'Live: the newest record is on top.' : 'Loading …'
+        ),
     records.length > 0 && h(Rows, { records, format }),
     isLive && records.length === 0 && h(Empty, null, 'There is no record yet.')
   )
@@ -138,7 +192,12 @@ function Rows({ records, format }) {
         cell: record =>
           h(
             'button',
-            { type: 'button', class: 'more', 'aria-expanded': open.includes(keyOf(record)), onClick: () => toggle(keyOf(record)) },
+            {
+              type: 'button',
+              class: 'more',
+              'aria-expanded': open.includes(keyOf(record)),
+              onClick: () => toggle(keyOf(record))
+            },
             h(Glance, { data: record.value }),
             record.headers.length > 0 && h('small', null, ` ${counted(record.headers.length, 'header')}`)
           )
@@ -178,10 +237,22 @@ function Produce({ topic, ...dialog }) {
     {
       title: 'Produce a record',
       action: 'Produce',
-      act: sends('records/produce', body, (_, { partition, offset }) => `The record has offset ${offset} in partition ${partition}.`),
+      act: sends(
+        'records/produce',
+        body,
+        (_, { partition, offset }) => `The record has offset ${offset} in partition ${partition}.`
+      ),
       ...dialog
     },
-    h(Field, { label: 'Partition', name: 'partition', type: 'number', min: 0, max: topic.partitions.total - 1, placeholder: 'by the key', hint: `0 to ${count(topic.partitions.total - 1)}` }),
+    h(Field, {
+      label: 'Partition',
+      name: 'partition',
+      type: 'number',
+      min: 0,
+      max: topic.partitions.total - 1,
+      placeholder: 'by the key',
+      hint: `0 to ${count(topic.partitions.total - 1)}`
+    }),
     h(Field, { label: 'Key', name: 'key', hint: 'None when it is empty.' }),
     h(Field, { label: 'Value', name: 'value', lines: 6 }),
     h(Field, { label: 'No value: null, which deletes the key in a compacted topic', name: 'isNull', type: 'checkbox' }),

@@ -23,7 +23,11 @@ export function Reset({ group, onClose, onDone }) {
       const { offsets } = await post('groups/reset', { ...planned.request, preview: false })
       return `${offsets.length} offsets of ${id} were reset.`
     }
-    return h(Ask, { key: 'act', title, action: 'Reset', typed: id, act, onClose, onDone }, h(Preview, { offsets: planned.offsets }))
+    return h(
+      Ask,
+      { key: 'act', title, action: 'Reset', typed: id, act, onClose, onDone },
+      h(Preview, { offsets: planned.offsets })
+    )
   }
   return h(Plan, { key: 'plan', group, title, onClose, onPlanned: setPlanned })
 }
@@ -43,12 +47,30 @@ function Plan({ group, title, onClose, onPlanned }) {
   return h(
     Ask,
     { title, action: 'Preview', act, onClose },
-    h(Field, { label: 'Topic', name: 'topic', options: [['', 'all of them'], ...topics.map(each => [each, plain(each)])] }),
-    h(Field, { label: 'Partitions', name: 'partitions', placeholder: 'all', pattern: '[0-9, ]*', hint: 'Numbers with commas between them.' }),
+    h(Field, {
+      label: 'Topic',
+      name: 'topic',
+      options: [['', 'all of them'], ...topics.map(each => [each, plain(each)])]
+    }),
+    h(Field, {
+      label: 'Partitions',
+      name: 'partitions',
+      placeholder: 'all',
+      pattern: '[0-9, ]*',
+      hint: 'Numbers with commas between them.'
+    }),
     h(Field, { label: 'To', options: TO, value: to, onChange: event => setTo(event.target.value) }),
-    to === 'time' && h(Field, { key: 'time', label: 'Time', name: 'value', type: 'datetime-local', step: 1, required: true }),
+    to === 'time' &&
+      h(Field, { key: 'time', label: 'Time', name: 'value', type: 'datetime-local', step: 1, required: true }),
     (to === 'offset' || to === 'shift') &&
-      h(Field, { key: 'number', label: to === 'offset' ? 'Offset' : 'Records', name: 'value', required: true, pattern: '-?[0-9]+', hint: to === 'shift' ? 'Less than 0 goes back.' : undefined })
+      h(Field, {
+        key: 'number',
+        label: to === 'offset' ? 'Offset' : 'Records',
+        name: 'value',
+        required: true,
+        pattern: '-?[0-9]+',
+        hint: to === 'shift' ? 'Less than 0 goes back.' : undefined
+      })
   )
 }
 

@@ -14,7 +14,10 @@ export function Topic({ route }) {
   const [, name, tab = ''] = route.parts
   const { after } = route.parameters
   const from = useServer('topic', { name, after: tab === '' ? after : undefined }, 5000)
-  useAhead(from, tab === 'records' ? recordsRequest(name, route.parameters) : tab === 'settings' && settingsRequest('topic', name))
+  useAhead(
+    from,
+    tab === 'records' ? recordsRequest(name, route.parameters) : tab === 'settings' && settingsRequest('topic', name)
+  )
   return h(
     'div',
     null,
@@ -26,7 +29,9 @@ export function Topic({ route }) {
         const pages = {
           '': ['Partitions', () => h(Partitions, { topic, route, reload: from.reload })],
           ...(may.read && { records: ['Records', () => h(Records, { topic, route })] }),
-          ...(may.seeConfigs && { settings: ['Settings', () => h(Settings, { type: 'topic', name, mayAlter: may.alterConfigs })] })
+          ...(may.seeConfigs && {
+            settings: ['Settings', () => h(Settings, { type: 'topic', name, mayAlter: may.alterConfigs })]
+          })
         }
         return h(Tabs, { parts: ['topics', name], tab, pages })
       }
@@ -41,8 +46,14 @@ function Partitions({ topic, route, reload }) {
     h(
       'div',
       { key: 'bar', class: 'bar' },
-      h(Facts, { facts: [['Partitions', count(partitions.total)], ['Id', h('code', null, topic.id)]] }),
-      may.alter && h(Opener, { label: 'Add partitions' }, onClose => h(AddPartitions, { topic, onClose, onDone: reload })),
+      h(Facts, {
+        facts: [
+          ['Partitions', count(partitions.total)],
+          ['Id', h('code', null, topic.id)]
+        ]
+      }),
+      may.alter &&
+        h(Opener, { label: 'Add partitions' }, onClose => h(AddPartitions, { topic, onClose, onDone: reload })),
       may.delete && h(Opener, { label: 'Delete', kind: 'danger' }, onClose => h(Delete, { name, onClose }))
     ),
     h(Table, {
@@ -51,14 +62,23 @@ function Partitions({ topic, route, reload }) {
       rows: partitions.items,
       keyOf: each => each.id,
       columns: [
-        { name: 'Partition', cell: each => (may.read ? h('a', { href: to(['topics', name, 'records'], { partition: each.id }) }, each.id) : each.id), isNumber: true },
+        {
+          name: 'Partition',
+          cell: each =>
+            may.read ? h('a', { href: to(['topics', name, 'records'], { partition: each.id }) }, each.id) : each.id,
+          isNumber: true
+        },
         { name: 'State', cell: each => h(State, { each }) },
         { name: 'Leader', cell: each => (hasLeader(each) ? each.leader : 'none'), isNumber: true },
         { name: 'Replicas', cell: each => each.replicas.join(', ') },
         { name: 'In sync', cell: each => each.isr.join(', ') },
         { name: 'Start', cell: each => offset(each.start), isNumber: true },
         { name: 'End', cell: each => offset(each.end), isNumber: true },
-        { name: 'Records', cell: each => (each.start == null || each.end == null ? '–' : count(minus(each.end, each.start))), isNumber: true },
+        {
+          name: 'Records',
+          cell: each => (each.start == null || each.end == null ? '–' : count(minus(each.end, each.start))),
+          isNumber: true
+        },
         { name: 'Size on this node', cell: each => bytes(each.size), isNumber: true }
       ]
     }),
@@ -78,12 +98,18 @@ const offset = n => (n == null ? '–' : String(n))
 function State({ each }) {
   if (!hasLeader(each)) return h(Badge, { kind: 'bad' }, 'offline')
   const behind = each.replicas.filter(id => !each.isr.includes(id))
-  return behind.length > 0 ? h(Badge, { kind: 'warn' }, `behind: ${behind.join(', ')}`) : h('span', { class: 'fine' }, 'in sync')
+  return behind.length > 0
+    ? h(Badge, { kind: 'warn' }, `behind: ${behind.join(', ')}`)
+    : h('span', { class: 'fine' }, 'in sync')
 }
 
 function AddPartitions({ topic, ...dialog }) {
   const { name, partitions } = topic
-  const act = sends('topics/partitions', ({ count }) => ({ name, count: Number(count) }), ({ count }) => `${name} gets ${count} partitions.`)
+  const act = sends(
+    'topics/partitions',
+    ({ count }) => ({ name, count: Number(count) }),
+    ({ count }) => `${name} gets ${count} partitions.`
+  )
   return h(
     Ask,
     { title: 'Add partitions', action: 'Add', act, ...dialog },
@@ -101,10 +127,14 @@ function AddPartitions({ topic, ...dialog }) {
 }
 
 function Delete({ name, onClose }) {
-  const act = sends('topics/delete', () => ({ name }), () => {
-    go(to(['topics']))
-    return `Topic ${name} was deleted.`
-  })
+  const act = sends(
+    'topics/delete',
+    () => ({ name }),
+    () => {
+      go(to(['topics']))
+      return `Topic ${name} was deleted.`
+    }
+  )
   return h(
     Ask,
     { title: `Delete ${plain(name)}`, action: 'Delete', typed: name, act, onClose },

@@ -19,7 +19,11 @@ export function Topics({ route, me }) {
       route,
       ask: { internal, troubled },
       keyOf: topic => topic.name,
-      empty: troubled ? 'Every partition has a leader and all its replicas in sync.' : me.user == null ? 'There is no topic yet.' : 'There is no topic that you may see.',
+      empty: troubled
+        ? 'Every partition has a leader and all its replicas in sync.'
+        : me.user == null
+          ? 'There is no topic yet.'
+          : 'There is no topic that you may see.',
       columns: () => [
         { name: 'Name', cell: topic => h('a', { href: to(['topics', topic.name]) }, h(Typed, { text: topic.name })) },
         { name: 'State', cell: topic => h(State, { topic }) },
@@ -31,7 +35,8 @@ export function Topics({ route, me }) {
       bar: () => [
         h(Only, { key: 'troubled', route, name: 'troubled', label: 'Only those with problems' }),
         h(Only, { key: 'internal', route, name: 'internal', label: 'Internal topics too' }),
-        me.may.createTopics && h(Opener, { key: 'create', label: 'Create a topic', kind: 'main' }, onClose => h(Create, { onClose }))
+        me.may.createTopics &&
+          h(Opener, { key: 'create', label: 'Create a topic', kind: 'main' }, onClose => h(Create, { onClose }))
       ]
     })
   )
@@ -39,8 +44,14 @@ export function Topics({ route, me }) {
 
 function Only({ route, name, label }) {
   const { parameters } = route
-  const changed = event => go(to(['topics'], { ...parameters, after: null, page: null, [name]: event.target.checked && 'true' }))
-  return h('label', { class: 'check' }, h('input', { type: 'checkbox', checked: parameters[name] === 'true', onChange: changed }), label)
+  const changed = event =>
+    go(to(['topics'], { ...parameters, after: null, page: null, [name]: event.target.checked && 'true' }))
+  return h(
+    'label',
+    { class: 'check' },
+    h('input', { type: 'checkbox', checked: parameters[name] === 'true', onChange: changed }),
+    label
+  )
 }
 
 function State({ topic }) {
@@ -65,7 +76,19 @@ function Create({ onClose }) {
     { title: 'Create a topic', action: 'Create', act, onClose },
     h(Field, { label: 'Name', name: 'name', required: true, maxLength: 249, autofocus: true }),
     h(Field, { label: 'Partitions', name: 'partitions', type: 'number', min: 1, placeholder: 'num.partitions' }),
-    h(Field, { label: 'Replicas of each', name: 'replicationFactor', type: 'number', min: 1, placeholder: 'default.replication.factor' }),
-    h(Field, { label: 'Settings', name: 'settings', lines: 3, placeholder: 'retention.ms=86400000', hint: 'One name=value on each line.' })
+    h(Field, {
+      label: 'Replicas of each',
+      name: 'replicationFactor',
+      type: 'number',
+      min: 1,
+      placeholder: 'default.replication.factor'
+    }),
+    h(Field, {
+      label: 'Settings',
+      name: 'settings',
+      lines: 3,
+      placeholder: 'retention.ms=86400000',
+      hint: 'One name=value on each line.'
+    })
   )
 }

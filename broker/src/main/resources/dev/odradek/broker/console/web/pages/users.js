@@ -41,16 +41,24 @@ export function Users({ route, me }) {
           name: 'Change',
           cell: user =>
             mayAlter &&
-            h(Opener, { label: 'New password', name: `New password for ${plain(user.name)}` }, onClose => h(Password, { name: user.name, onClose, onDone: reload }))
+            h(Opener, { label: 'New password', name: `New password for ${plain(user.name)}` }, onClose =>
+              h(Password, { name: user.name, onClose, onDone: reload })
+            )
         }
       ],
-      bar: reload => mayAlter && h(Opener, { label: 'Add a user', kind: 'main' }, onClose => h(Password, { onClose, onDone: reload }))
+      bar: reload =>
+        mayAlter &&
+        h(Opener, { label: 'Add a user', kind: 'main' }, onClose => h(Password, { onClose, onDone: reload }))
     })
   )
 }
 
 function Password({ name, onClose, onDone }) {
-  const body = ({ iterations, ...fields }) => ({ name, ...fields, ...(iterations && { iterations: Number(iterations) }) })
+  const body = ({ iterations, ...fields }) => ({
+    name,
+    ...fields,
+    ...(iterations && { iterations: Number(iterations) })
+  })
   return h(
     Ask,
     {
@@ -68,7 +76,11 @@ function Password({ name, onClose, onDone }) {
 }
 
 function Delete({ name, mechanism, onClose, onDone }) {
-  const act = sends('users/delete', () => ({ name, mechanism }), () => `${mechanism} of ${name} was deleted.`)
+  const act = sends(
+    'users/delete',
+    () => ({ name, mechanism }),
+    () => `${mechanism} of ${name} was deleted.`
+  )
   return h(
     Ask,
     { title: `Delete ${mechanism} of ${plain(name)}`, action: 'Delete', typed: name, act, onClose, onDone },

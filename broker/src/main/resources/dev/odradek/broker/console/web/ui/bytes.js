@@ -31,7 +31,11 @@ export function Data({ data, format }) {
   return h(
     'div',
     null,
-    h('pre', { tabIndex: 0, class: isHex ? 'hex' : undefined }, isHex ? dump(bytesOf(data)) : h(Typed, { text: written(textOf(data), format), lines: true })),
+    h(
+      'pre',
+      { tabIndex: 0, class: isHex ? 'hex' : undefined },
+      isHex ? dump(bytesOf(data)) : h(Typed, { text: written(textOf(data), format), lines: true })
+    ),
     data.truncated && h('p', null, `This is the beginning of ${bytes(data.bytes)} (${count(data.bytes)} bytes).`)
   )
 }
@@ -49,7 +53,10 @@ function isJson(text) {
 }
 
 const textOf = data => data.text ?? new TextDecoder().decode(bytesOf(data))
-const bytesOf = data => (data.text != null ? new TextEncoder().encode(data.text) : Uint8Array.from(atob(data.base64), byte => byte.charCodeAt(0)))
+const bytesOf = data =>
+  data.text != null
+    ? new TextEncoder().encode(data.text)
+    : Uint8Array.from(atob(data.base64), byte => byte.charCodeAt(0))
 
 const hex = all => Array.from(all, byte => byte.toString(16).padStart(2, '0')).join(' ')
 

@@ -29,14 +29,31 @@ export function Chart({ name, points, spanMs, format, base = 1000 }) {
     h('figcaption', null, name, h('strong', null, now)),
     h(
       'svg',
-      { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': plain(`${name}: ${now}, at most ${format(most)}`) },
-      [0, 0.5, 1].map(part => h('line', { key: part, class: 'grid', x1: 0, x2: WIDTH, y1: HEIGHT * part, y2: HEIGHT * part })),
+      {
+        viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
+        preserveAspectRatio: 'none',
+        role: 'img',
+        'aria-label': plain(`${name}: ${now}, at most ${format(most)}`)
+      },
+      [0, 0.5, 1].map(part =>
+        h('line', { key: part, class: 'grid', x1: 0, x2: WIDTH, y1: HEIGHT * part, y2: HEIGHT * part })
+      ),
       runs.map((run, i) => [
-        h('path', { key: `area${i}`, class: 'area', d: `M${x(run[0].at)},${HEIGHT}L${line(run)}L${x(run.at(-1).at)},${HEIGHT}Z` }),
+        h('path', {
+          key: `area${i}`,
+          class: 'area',
+          d: `M${x(run[0].at)},${HEIGHT}L${line(run)}L${x(run.at(-1).at)},${HEIGHT}Z`
+        }),
         h('path', { key: `line${i}`, class: 'line', d: `M${line(run)}` })
       ])
     ),
-    h('div', { class: 'scale', 'aria-hidden': true }, h('span', null, `${spanMs / 60_000} min ago`), h('span', null, `top: ${format(top)}`), h('span', null, 'now'))
+    h(
+      'div',
+      { class: 'scale', 'aria-hidden': true },
+      h('span', null, `${spanMs / 60_000} min ago`),
+      h('span', null, `top: ${format(top)}`),
+      h('span', null, 'now')
+    )
   )
 }
 

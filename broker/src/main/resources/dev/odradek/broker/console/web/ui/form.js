@@ -21,10 +21,14 @@ export function Field({ label, hint, options, lines, defaultValue, ...input }) {
     control = h(
       'select',
       shared,
-      options.map(each => (Array.isArray(each) ? each : [each, each])).map(([value, text]) => h('option', { key: value, value, defaultSelected: value === defaultValue }, text))
+      options
+        .map(each => (Array.isArray(each) ? each : [each, each]))
+        .map(([value, text]) => h('option', { key: value, value, defaultSelected: value === defaultValue }, text))
     )
   } else {
-    control = lines ? h('textarea', { rows: lines, defaultValue, ...shared }) : h('input', { type: 'text', defaultValue, ...shared })
+    control = lines
+      ? h('textarea', { rows: lines, defaultValue, ...shared })
+      : h('input', { type: 'text', defaultValue, ...shared })
   }
   const name = h('label', { for: id.current }, label)
   return h(
@@ -102,7 +106,11 @@ export function Ask({ title, action, typed, act, onClose, onDone, children }) {
         'div',
         { class: 'buttons' },
         h('button', { type: 'button', onClick: onClose }, 'Cancel'),
-        h('button', { class: word == null ? 'main' : 'danger', disabled: word != null && given !== String(word) }, action)
+        h(
+          'button',
+          { class: word == null ? 'main' : 'danger', disabled: word != null && given !== String(word) },
+          action
+        )
       )
     )
   )
@@ -116,7 +124,11 @@ export function Ask({ title, action, typed, act, onClose, onDone, children }) {
 export function Opener({ label, name, kind, children }) {
   const [isOpen, setOpen] = useState(false)
   return [
-    h('button', { key: 'button', type: 'button', class: kind, 'aria-label': name, onClick: () => setOpen(true) }, label),
+    h(
+      'button',
+      { key: 'button', type: 'button', class: kind, 'aria-label': name, onClick: () => setOpen(true) },
+      label
+    ),
     isOpen && children(() => setOpen(false))
   ]
 }

@@ -15,7 +15,8 @@ export function useLive(topic, partition) {
   const [state, setState] = useState({ records: [] })
   useLayoutEffect(() => {
     const end = new AbortController()
-    const show = records => setState(before => ({ records: [...records.toReversed(), ...before.records].slice(0, KEPT), isLive: true }))
+    const show = records =>
+      setState(before => ({ records: [...records.toReversed(), ...before.records].slice(0, KEPT), isLive: true }))
     setState({ records: [] })
     follow(topic, partition, show, end.signal).catch(failure => {
       if (!end.signal.aborted) setState(before => ({ ...before, failure, isLive: false }))

@@ -10,7 +10,8 @@ export function to(parts, parameters = {}) {
 }
 
 /** Without those that say nothing. */
-export const given = parameters => Object.entries(parameters).filter(([, value]) => value != null && value !== '' && value !== false)
+export const given = parameters =>
+  Object.entries(parameters).filter(([, value]) => value != null && value !== '' && value !== false)
 
 export function go(address, replaces = false) {
   if (replaces) {

@@ -16,7 +16,8 @@ export class Failure extends Error {
 /** Answers that `useAhead` has asked for and nobody has taken yet, by their address. */
 const ahead = new Map()
 
-const addressOf = (path, parameters) => new URL(`${path}?${new URLSearchParams(given(parameters))}`.replace(/\?$/, ''), API)
+const addressOf = (path, parameters) =>
+  new URL(`${path}?${new URLSearchParams(given(parameters))}`.replace(/\?$/, ''), API)
 
 export function get(path, parameters = {}, signal = undefined) {
   const address = addressOf(path, parameters)
@@ -59,7 +60,11 @@ async function answer(address, request) {
     text = await response.text()
   } catch (e) {
     if (e.name === 'AbortError') throw e
-    throw new Failure(0, 'NO_ANSWER', `The node does not answer at ${location.host}. Its process, or the way to it, is down.`)
+    throw new Failure(
+      0,
+      'NO_ANSWER',
+      `The node does not answer at ${location.host}. Its process, or the way to it, is down.`
+    )
   }
   const body = parsed(text)
   if (response.ok && body !== undefined) return body
@@ -67,7 +72,8 @@ async function answer(address, request) {
   throw new Failure(
     response.status,
     body?.error ?? 'UNKNOWN',
-    body?.message ?? `The answer to ${address.pathname} has status ${response.status} and no message. The node's log may say more.`
+    body?.message ??
+      `The answer to ${address.pathname} has status ${response.status} and no message. The node's log may say more.`
   )
 }
 

@@ -42,8 +42,15 @@ function Items({ items, ...about }) {
       'div',
       { key: 'bar', class: 'bar' },
       h(Search, { label: 'Search settings', value: search, onSearch: setSearch }),
-      h('label', { class: 'check' }, h('input', { type: 'checkbox', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }), 'Only what is set'),
-      about.type === 'broker' && about.mayAlter && h(Opener, { label: 'Add a setting' }, onClose => h(Add, { ...about, onClose })),
+      h(
+        'label',
+        { class: 'check' },
+        h('input', { type: 'checkbox', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }),
+        'Only what is set'
+      ),
+      about.type === 'broker' &&
+        about.mayAlter &&
+        h(Opener, { label: 'Add a setting' }, onClose => h(Add, { ...about, onClose })),
       h('span', { class: 'total', role: 'status' }, counted(found.length, 'setting'))
     ),
     found.length > 0
@@ -69,7 +76,13 @@ function Add({ type, name, reload, onClose }) {
   const body = ({ setting, value }) => ({ type, name, set: { [setting.trim()]: value }, delete: [] })
   return h(
     Ask,
-    { title: 'Add a setting', action: 'Add', act: sends('configs/alter', body, ({ set }) => `${Object.keys(set)} was set.`), onClose, onDone: reload },
+    {
+      title: 'Add a setting',
+      action: 'Add',
+      act: sends('configs/alter', body, ({ set }) => `${Object.keys(set)} was set.`),
+      onClose,
+      onDone: reload
+    },
     h(Field, { label: 'Name', name: 'setting', required: true, placeholder: 'log.retention.ms', autofocus: true }),
     h(Field, { label: 'Value', name: 'value' })
   )
@@ -81,8 +94,13 @@ function Name({ each }) {
   const name = h(Typed, { text: each.name })
   if (!each.documentation) return name
   return [
-    h('button', { key: 'name', type: 'button', class: 'more', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) }, name),
-    isOpen && h('p', { key: 'documentation', class: 'documentation' }, h(Typed, { text: each.documentation, lines: true }))
+    h(
+      'button',
+      { key: 'name', type: 'button', class: 'more', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) },
+      name
+    ),
+    isOpen &&
+      h('p', { key: 'documentation', class: 'documentation' }, h(Typed, { text: each.documentation, lines: true }))
   ]
 }
 
@@ -96,7 +114,12 @@ function Value({ each }) {
 const ownSource = (type, name) => (type === 'broker' && name === '' ? 'all brokers' : type)
 
 function Change({ each, type, name, reload }) {
-  const alter = (set, unset, done) => sends('configs/alter', fields => ({ type, name, set: set(fields), delete: unset }), () => done)
+  const alter = (set, unset, done) =>
+    sends(
+      'configs/alter',
+      fields => ({ type, name, set: set(fields), delete: unset }),
+      () => done
+    )
   const isOwn = each.source === ownSource(type, name)
   return h(
     Fragment,
@@ -124,7 +147,13 @@ function Change({ each, type, name, reload }) {
       h(Opener, { label: 'Reset', name: `Reset ${plain(each.name)}` }, onClose =>
         h(
           Ask,
-          { title: `Reset ${plain(each.name)}`, action: 'Reset', act: alter(() => ({}), [each.name], `${each.name} was reset.`), onClose, onDone: reload },
+          {
+            title: `Reset ${plain(each.name)}`,
+            action: 'Reset',
+            act: alter(() => ({}), [each.name], `${each.name} was reset.`),
+            onClose,
+            onDone: reload
+          },
           h('p', null, 'The value goes, and what stands behind it holds again.')
         )
       )

@@ -3,7 +3,12 @@ import { plain } from './text.js'
 
 /** What went wrong, in the node's words. */
 export const Problem = ({ failure }) =>
-  h('p', { class: 'problem', role: 'alert' }, plain(failure.message), failure.error && h('code', null, plain(failure.error)))
+  h(
+    'p',
+    { class: 'problem', role: 'alert' },
+    plain(failure.message),
+    failure.error && h('code', null, plain(failure.error))
+  )
 
 /** What `useServer` gave: the failure, if there is one, above what is known. */
 export function Loaded({ from, children }) {

@@ -13,7 +13,10 @@ const ROWS = 50
  * @param below makes from a row what is shown under it, if anything
  */
 export function Table({ caption, columns, rows, keyOf, below = () => null }) {
-  const looks = columns.map((each, i) => ({ ...(i === 0 && { scope: 'row' }), ...(each.isNumber && { class: 'number' }) }))
+  const looks = columns.map((each, i) => ({
+    ...(i === 0 && { scope: 'row' }),
+    ...(each.isNumber && { class: 'number' })
+  }))
   return h(
     'div',
     { class: 'scroll', role: 'region', 'aria-label': caption, tabIndex: 0 },
@@ -21,7 +24,15 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
       'table',
       null,
       h('caption', { class: 'for-readers' }, caption),
-      h('thead', null, h('tr', null, columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name)))),
+      h(
+        'thead',
+        null,
+        h(
+          'tr',
+          null,
+          columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name))
+        )
+      ),
       h(
         'tbody',
         null,
@@ -30,7 +41,14 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
           const more = below(row)
           const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', looks[i], each.cell(row)))
           return more
-            ? [h('tr', { key, class: 'opened' }, cells), h('tr', { key: `below ${key}` }, h('td', { colSpan: columns.length, class: 'below' }, h('div', null, more)))]
+            ? [
+                h('tr', { key, class: 'opened' }, cells),
+                h(
+                  'tr',
+                  { key: `below ${key}` },
+                  h('td', { colSpan: columns.length, class: 'below' }, h('div', null, more))
+                )
+              ]
             : h('tr', { key }, cells)
         })
       )
@@ -79,7 +97,15 @@ export function Search({ label, value, onSearch }) {
       search.current(wanted)
     }, 150)
   }
-  return h('input', { type: 'search', class: 'search', 'aria-label': label, placeholder: label, value: text, onInput: typed, maxLength: 249 })
+  return h('input', {
+    type: 'search',
+    class: 'search',
+    'aria-label': label,
+    placeholder: label,
+    value: text,
+    onInput: typed,
+    maxLength: 249
+  })
 }
 
 /**
@@ -91,7 +117,19 @@ export function Search({ label, value, onSearch }) {
  * @param columns and `bar`, which is beside the search, are made from what asks the node again
  * @param above makes from the answer what is above the table
  */
-export function List({ path, noun, route, parts = route.parts, ask = {}, everyMs = 10_000, columns, keyOf, empty, bar = () => null, above = () => null }) {
+export function List({
+  path,
+  noun,
+  route,
+  parts = route.parts,
+  ask = {},
+  everyMs = 10_000,
+  columns,
+  keyOf,
+  empty,
+  bar = () => null,
+  above = () => null
+}) {
   const { search = '', after, page = '1' } = route.parameters
   const here = changes => to(parts, { ...route.parameters, ...changes })
   const from = useServer(path, { limit: ROWS, ...ask, search, after }, everyMs)
@@ -125,7 +163,8 @@ export function List({ path, noun, route, parts = route.parts, ask = {}, everyMs
             { key: 'pager', class: 'pager', 'aria-label': 'Pages' },
             after && h('a', { href: here({ after: null, page: null }) }, 'First page'),
             h('span', { role: 'status' }, `Page ${shown.current}`),
-            data.next != null && h('a', { href: here({ after: data.next, page: Number(shown.current) + 1 }) }, 'Next page')
+            data.next != null &&
+              h('a', { href: here({ after: data.next, page: Number(shown.current) + 1 }) }, 'Next page')
           )
       ]
     })

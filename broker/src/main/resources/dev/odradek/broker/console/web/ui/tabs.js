@@ -15,9 +15,19 @@ export function Tabs({ parts, tab, pages }) {
       'nav',
       { key: 'tabs', class: 'tabs', 'aria-label': 'Parts of this page' },
       Object.entries(pages).map(([each, [name]]) =>
-        h('a', { key: each, href: to(each === '' ? parts : [...parts, each]), 'aria-current': each === tab ? 'page' : undefined }, name)
+        h(
+          'a',
+          {
+            key: each,
+            href: to(each === '' ? parts : [...parts, each]),
+            'aria-current': each === tab ? 'page' : undefined
+          },
+          name
+        )
       )
     ),
-    page ? h('div', { key: `of ${tab}` }, page[1]()) : h(Empty, { key: 'none' }, 'There is no such page, or you may not see it.')
+    page
+      ? h('div', { key: `of ${tab}` }, page[1]())
+      : h(Empty, { key: 'none' }, 'There is no such page, or you may not see it.')
   ]
 }

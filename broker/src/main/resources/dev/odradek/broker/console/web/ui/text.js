@@ -14,7 +14,8 @@ const SHORT_ASCII_WORD = /^[!-~]{1,64}$/
 const LONG_WORD = /[^ ]{65}/
 
 const PICTURES = { '\n': '↵', '\t': '⇥' }
-const name = character => PICTURES[character] ?? `U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}`
+const name = character =>
+  PICTURES[character] ?? `U+${character.codePointAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 
 /** Whether somebody who sees a text can type it. */
 export const canBeTyped = text => text.length <= 100 && text.trim() === text && !UNSEEN.test(text)
@@ -30,7 +31,11 @@ export function Typed({ text, lines = false }) {
   const all = String(text)
   if (SHORT_ASCII_WORD.test(all)) return all
   const marked = (piece, i) => (i % 2 === 0 ? piece : h('span', { class: 'unseen' }, Array.from(piece, name).join(' ')))
-  return h('bdi', { class: LONG_WORD.test(all) ? 'typed long' : 'typed' }, all.split(lines ? RUNS_IN_LINES : RUNS).map(marked))
+  return h(
+    'bdi',
+    { class: LONG_WORD.test(all) ? 'typed long' : 'typed' },
+    all.split(lines ? RUNS_IN_LINES : RUNS).map(marked)
+  )
 }
 
 /** The beginning of a text that `Typed` shows in so many letters, the names of unseen characters included. */
