@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { promisify } from 'node:util'
 import zlib from 'node:zlib'
-import { Output, batches } from './lines.mjs'
+import { batches, Output } from './lines.mjs'
 
-const require = createRequire(process.env.CLIENTS + '/')
+const require = createRequire(`${process.env.CLIENTS}/`)
 const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = require('kafkajs')
 const lz4 = require('lz4-napi')
 

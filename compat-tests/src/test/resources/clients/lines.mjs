@@ -1,5 +1,5 @@
 // What the two node clients share: records come from files, one a partition, and go to standard output.
-import { readFileSync, readdirSync, writeSync } from 'node:fs'
+import { readdirSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 
 const RECORDS_A_REQUEST = 10_000
@@ -33,7 +33,7 @@ export class Output {
 
   flush() {
     if (this.#lines.length === 0) return
-    let bytes = Buffer.from(this.#lines.join('\n') + '\n', 'latin1')
+    let bytes = Buffer.from(`${this.#lines.join('\n')}\n`, 'latin1')
     this.#lines = []
     while (bytes.length > 0) bytes = bytes.subarray(writeSync(1, bytes))
   }

@@ -1,6 +1,6 @@
-// npm's oidc-provider on 127.0.0.1: `<port> <key file>`. The tokens of its client `stranger` are meant for another service. Its
-// client `nodes` has no secret: it signs assertions with the private key that this writes to the file. Each line of input has it
-// sign with a new key, and forget the old one.
+// Runs npm's oidc-provider on 127.0.0.1. Arguments: `<port> <key file>`. Tokens of the client `stranger` have another
+// audience. The client `nodes` has no secret: it signs assertions with the private key that this script writes to the
+// file. Each line of input makes the provider replace its signing key.
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -8,7 +8,7 @@ import { createRequire } from 'node:module'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 
-const require = createRequire(process.env.CLIENTS + '/')
+const require = createRequire(`${process.env.CLIENTS}/`)
 const { Provider } = await import(pathToFileURL(require.resolve('oidc-provider')))
 
 const port = Number(process.argv[2])

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
-import { Output, batches } from './lines.mjs'
+import { batches, Output } from './lines.mjs'
 
-const require = createRequire(process.env.CLIENTS + '/')
+const require = createRequire(`${process.env.CLIENTS}/`)
 const {
   Consumer,
   MessagesStreamFallbackModes,

@@ -1,12 +1,12 @@
-// A browser in which a test looks at the console: what it runs into fails the test, and each page can be checked and kept as a
-// picture.
+// A browser for tests of the console. Any error in the browser fails the test, and each page can be checked and saved
+// as a screenshot.
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-const require = createRequire(process.env.CLIENTS + '/')
+const require = createRequire(`${process.env.CLIENTS}/`)
 const { chromium } = require('playwright-core')
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
 
@@ -75,7 +75,7 @@ class Look {
     await isLoaded(this.page)
   }
 
-  /** From now on answers take longer than some keys: a test that does not wait for one fails every time, not now and then. */
+  /** Delays responses from now on, so that a test that does not wait for one fails every time, not occasionally. */
   async fromAfar() {
     const browser = await this.page.context().newCDPSession(this.page)
     await browser.send('Network.enable')

@@ -1,5 +1,5 @@
-// What takes several nodes and running clients: the cluster of `ConsoleClusterIT`, seen from a node that is not its active
-// controller.
+// Tests that need several nodes and running clients: the cluster of `ConsoleClusterIT`, seen from a node that is not
+// the active controller.
 import assert from 'node:assert/strict'
 
 /** What a person with a mouse does and sees. */
@@ -35,7 +35,7 @@ const hasRow = cells =>
 
 const SOME_TIME = '[1-9].* (ms|s|min)'
 
-/** The share group `workers` has left 5 of the 20 `jobs` undone, and the Streams group `counter` has read all `words`. */
+/** The share group `workers` has 5 of the 20 `jobs` left, and the Streams group `counter` has read all `words`. */
 export async function runningClients(page, look) {
   const { press, follow, fill, confirm, refused, shown, fact, row } = mouse(page)
   async function staysAsItIs(group) {

@@ -129,8 +129,8 @@ function isSeen() {
 }
 
 /**
- * What a visitor can change, by the path that the node is asked at: each has a way without a mouse, from any page. The build compares
- * the paths with those that the node has. Later ones find what earlier ones have left.
+ * The keyboard steps for each operation that changes something, by API path, starting from any page. The build compares
+ * the paths with those of the node. Later entries depend on the state that earlier ones leave.
  */
 export const CHANGES = {
   async 'topics/create'(hands) {

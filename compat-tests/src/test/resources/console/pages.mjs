@@ -1,6 +1,6 @@
-// Looks at the console in a browser as its users do: `<what> <address> <folder for pictures>`. The node has the topic `orders` with
-// records in three partitions, `odd` with records full of markup, the group `billing` that is behind in `orders`, and a group
-// whose name is markup.
+// Uses the console in a browser. Arguments: `<test> <address> <folder for screenshots>`. The node has the topic
+// `orders` with records in three partitions, the topic `odd` with markup in its records, the group `billing` with lag
+// in `orders`, and a group whose name is markup.
 import assert from 'node:assert/strict'
 import { withConsole } from './browser.mjs'
 import { movingReplicas, runningClients, stoppedClients } from './cluster.mjs'
@@ -62,7 +62,6 @@ const tests = {
     await withConsole({ base, pictures }, async (page, look) => {
       const button = name => page.getByRole('button', { name, exact: true })
       const fill = (label, text) => page.getByRole('dialog').getByLabel(label, { exact: true }).fill(text)
-      const choose = (label, option) => page.getByRole('dialog').getByLabel(label, { exact: true }).selectOption(option)
       const confirm = name => page.getByRole('dialog').getByRole('button', { name, exact: true }).click()
       const said = text => page.locator('.said', { hasText: text }).waitFor()
       const row = text => page.getByRole('row').filter({ hasText: text })
@@ -283,7 +282,7 @@ const tests = {
     })
   },
 
-  /** Where two answers say the same, the overview lets the node keep the next one back, for as long as somebody looks. */
+  /** After two equal responses the overview lets the node delay the next one, for as long as the page is visible. */
   async resting() {
     await withConsole({ base, pictures }, async (page, look) => {
       const waits = request => request.url().endsWith('overview?after=7')

@@ -54,7 +54,7 @@ function watch() {
     }
     throw new Error(`${location.hash} does not come`)
   }
-  window.loaded = drawn(0)
+  window.loaded = window.drawn(0)
 }
 
 /** Runs in the browser. */
@@ -64,7 +64,7 @@ async function follow(address) {
   const start = performance.now()
   link.click()
   await new Promise(done => addEventListener('hashchange', done, { once: true }))
-  return drawn(start)
+  return window.drawn(start)
 }
 
 const median = times => times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)]
@@ -78,7 +78,7 @@ const print = (name, times) =>
 export async function measure(page, look) {
   await page.addInitScript(watch)
   await look.at('#/nowhere')
-  const login = await page.evaluate(() => loaded)
+  const login = await page.evaluate(() => window.loaded)
   await page.getByLabel('User').fill('alice')
   await page.getByLabel('Password').fill('alice-secret')
   await page.keyboard.press('Enter')
@@ -93,7 +93,7 @@ export async function measure(page, look) {
     }
   }
   console.log('ms from the click until all rows are drawn: first, median, longest after the first')
-  times.forEach((each, address) => print(address || 'overview', each))
+  for (const [address, each] of times) print(address || 'overview', each)
 
   console.log(`ms with the console's own files; the login, in a new browser: ${login.ms.toFixed(0)}`)
   for (const address of ['', 'topics', 'groups']) {
@@ -101,7 +101,7 @@ export async function measure(page, look) {
     const loads = []
     for (let i = 0; i < LOADS; i++) {
       await page.reload({ waitUntil: 'commit' })
-      loads.push((await page.evaluate(() => loaded)).ms)
+      loads.push((await page.evaluate(() => window.loaded)).ms)
     }
     print(`reload ${address || 'overview'}`, loads)
   }

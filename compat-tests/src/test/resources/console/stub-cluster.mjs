@@ -13,7 +13,14 @@ const RIGHT_TO_LEFT = 'ע\u202Egnp.exe'
 const BIG = 9_007_199_254_740_993n
 const START_MS = Date.now()
 
-const byName = (a, b) => (a < b ? -1 : a > b ? 1 : 0)
+const byName = (a, b) => Number(a > b) - Number(a < b)
+
+/** The offset to which a reset moves a partition. */
+function resetTarget(to, { committed, end }) {
+  if (to.earliest) return 0
+  if (to.latest) return end
+  return to.offset ?? (to.shift == null ? 5 : committed + to.shift)
+}
 
 function page(items, nameOf, { search = '', after, limit = 100 }) {
   const found = items
@@ -355,12 +362,8 @@ export function cluster() {
         if (partition == null) return { records, next: Object.fromEntries(asked.map(each => [each.id, each.end])) }
         const [{ start, end }] = asked
         const seen = records.at(-1)?.offset
-        return {
-          records,
-          nextOffset: seen == null ? (offset == null ? end : BigInt(offset)) : BigInt(seen) + 1n,
-          start,
-          end
-        }
+        const unread = offset == null ? end : BigInt(offset)
+        return { records, nextOffset: seen == null ? unread : BigInt(seen) + 1n, start, end }
       },
       groups: parameters => {
         const listed = page([...groups.values()], each => each.id, parameters)
@@ -461,18 +464,16 @@ export function cluster() {
         const asked = group.offsets.filter(each =>
           wanted.some(({ topic, partitions }) => topic === each.topic && (partitions?.includes(each.partition) ?? true))
         )
-        const goal = each =>
-          to.earliest ? 0 : to.latest ? each.end : (to.offset ?? (to.shift == null ? 5 : each.committed + to.shift))
         const offsets = asked.map(each => ({
           topic: each.topic,
           partition: each.partition,
           from: each.committed,
-          to: goal(each)
+          to: resetTarget(to, each)
         }))
         if (!preview) {
-          asked.forEach((each, i) =>
+          for (const [i, each] of asked.entries()) {
             Object.assign(each, { committed: offsets[i].to, lagRecords: each.end - offsets[i].to })
-          )
+          }
         }
         return { offsets }
       },
@@ -485,7 +486,7 @@ export function cluster() {
         if (set['retention.ms'] === 'ever')
           refuse(400, 'INVALID_CONFIG', 'Invalid value ever for configuration retention.ms: Not a number of type LONG')
         const own = { ...settings.get(`${type} ${name}`), ...set }
-        gone.forEach(each => delete own[each])
+        for (const each of gone) delete own[each]
         settings.set(`${type} ${name}`, own)
         if (type === 'client-metrics') {
           if (Object.keys(own).length === 0) subscriptions.delete(name)
@@ -523,7 +524,7 @@ export function cluster() {
       'quotas/alter': ({ entity, set, delete: gone }) => {
         const key = JSON.stringify(entity)
         const values = { ...quotas.get(key)?.values, ...set }
-        gone.forEach(each => delete values[each])
+        for (const each of gone) delete values[each]
         if (Object.keys(values).length > 0) quotas.set(key, { entity, values })
         else quotas.delete(key)
         return {}

@@ -1,7 +1,8 @@
-// A node for the console's pages, made of objects: `<port> <folder of the pages>...`. It has 10,000 topics, and names full of
-// markup. It keeps the rules of the console's API that the pages see, and it changes as a cluster would.
-import { createServer } from 'node:http'
+// An in-memory stand-in for a node. Arguments: `<port> <folder of the pages>...`. It has 10,000 topics and names full
+// of markup. It follows the console's API as far as the pages can see, and its state changes as a cluster's would.
+
 import { existsSync, readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { extname, join, normalize } from 'node:path'
 import { cluster, Refusal } from './stub-cluster.mjs'
 
@@ -15,8 +16,8 @@ const TYPES = {
   '.txt': 'text/plain'
 }
 const POLICY =
-  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; " +
-  "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; " +
+  "connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 const state = cluster()
 

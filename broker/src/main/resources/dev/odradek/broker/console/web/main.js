@@ -1,10 +1,3 @@
-import { keepFocus } from './ui/focus.js'
-import { Theme } from './ui/theme.js'
-import { h, render, useEffect, useLayoutEffect, useRef, useState } from './ui/dom.js'
-import { to, useRoute } from './ui/route.js'
-import { post, useServer } from './ui/server.js'
-import { Loaded, Said, say } from './ui/states.js'
-import { plain, Typed } from './ui/text.js'
 import { Acls } from './pages/acls.js'
 import { ClientMetrics } from './pages/client-metrics.js'
 import { Group } from './pages/group.js'
@@ -18,10 +11,18 @@ import { Quotas } from './pages/quotas.js'
 import { Topic } from './pages/topic.js'
 import { Topics } from './pages/topics.js'
 import { Users } from './pages/users.js'
+import { h, render, useEffect, useLayoutEffect, useRef, useState } from './ui/dom.js'
+import { keepFocus } from './ui/focus.js'
+import { NavLink, Page } from './ui/layout.js'
+import { to, useRoute } from './ui/route.js'
+import { post, useServer } from './ui/server.js'
+import { Loaded, Said, say } from './ui/states.js'
+import { plain, Typed } from './ui/text.js'
+import { Theme } from './ui/theme.js'
 
 /**
- * By the first part of their address; `one` is the page of the thing that the second part names. `may` is what a visitor must be
- * allowed to do, or the page is not offered.
+ * The pages by the first segment of their URL. `one` is the page of the item that the second segment names. `may` is
+ * the permission without which the menu omits the page.
  */
 const PAGES = {
   '': { name: 'Overview', all: Overview },
@@ -42,13 +43,11 @@ function Console() {
     addEventListener('login-needed', me.reload)
     return () => removeEventListener('login-needed', me.reload)
   }, [])
-  return h(Loaded, {
-    from: me,
-    children: known =>
-      known.loginNeeded
-        ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload })
-        : h(Shell, { key: known.user, me: known, reload: me.reload })
-  })
+  const content = known =>
+    known.loginNeeded
+      ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload })
+      : h(Shell, { key: known.user, me: known, reload: me.reload })
+  return h(Loaded, { from: me, children: content })
 }
 
 function Shell({ me, reload }) {
@@ -59,13 +58,13 @@ function Shell({ me, reload }) {
   const path = JSON.stringify(route.parts.slice(0, 2))
   useTitle([name, page?.name])
   useFocus(content, path)
-  const Page = name != null && page?.one ? page.one : (page?.all ?? Nowhere)
+  const Content = name != null && page?.one ? page.one : (page?.all ?? Nowhere)
   return h(
     'div',
     { class: 'shell' },
     h('button', { type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'Skip to the page'),
     h(Side, { me, first, reload }),
-    h('main', { ref: content, tabIndex: -1 }, h(Page, { key: page?.one ? path : first, route, me })),
+    h('main', { ref: content, tabIndex: -1 }, h(Content, { key: page?.one ? path : first, route, me })),
     h(Said)
   )
 }
@@ -73,10 +72,6 @@ function Shell({ me, reload }) {
 function Side({ me, first, reload }) {
   const [isOpen, setOpen] = useState(false)
   useLayoutEffect(() => setOpen(false), [first])
-  const logout = async () => {
-    await post('logout').catch(failure => say(failure.message))
-    reload()
-  }
   return h(
     'header',
     { class: isOpen ? 'side open' : 'side' },
@@ -87,38 +82,36 @@ function Side({ me, first, reload }) {
       'Odradek'
     ),
     h('button', { type: 'button', class: 'menu', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) }, 'Menu'),
-    h(
-      'nav',
-      { 'aria-label': 'Pages of the console' },
-      Object.entries(PAGES)
-        .filter(([, { may }]) => may === undefined || me.may[may])
-        .map(([path, { name }]) =>
-          h(
-            'a',
-            { key: path, href: to(path === '' ? [] : [path]), 'aria-current': path === first ? 'page' : undefined },
-            name
-          )
-        )
-    ),
-    h(
-      'div',
-      { class: 'about' },
-      h('span', null, `Node ${me.nodeId}, Odradek ${me.version}`),
-      h('span', { class: 'cluster' }, 'Cluster ', h(Typed, { text: me.clusterId })),
-      me.user != null && h('span', null, h(Typed, { text: me.user })),
-      h(Theme),
-      me.user != null && h('button', { type: 'button', onClick: logout }, 'Log out')
-    )
+    h(Menu, { me, current: first }),
+    h(About, { me, reload })
+  )
+}
+
+function Menu({ me, current }) {
+  const offered = Object.entries(PAGES).filter(([, { may }]) => may === undefined || me.may[may])
+  const link = ([path, { name }]) =>
+    h(NavLink, { key: path, parts: path === '' ? [] : [path], isCurrent: path === current }, name)
+  return h('nav', { 'aria-label': 'Pages of the console' }, offered.map(link))
+}
+
+function About({ me, reload }) {
+  const logout = async () => {
+    await post('logout').catch(failure => say(failure.message))
+    reload()
+  }
+  return h(
+    'div',
+    { class: 'about' },
+    h('span', null, `Node ${me.nodeId}, Odradek ${me.version}`),
+    h('span', { class: 'cluster' }, 'Cluster ', h(Typed, { text: me.clusterId })),
+    me.user != null && h('span', null, h(Typed, { text: me.user })),
+    h(Theme),
+    me.user != null && h('button', { type: 'button', onClick: logout }, 'Log out')
   )
 }
 
 const Nowhere = () =>
-  h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'There is no such page'),
-    h('p', null, h('a', { href: to([]) }, 'To the overview'))
-  )
+  h(Page, { title: 'There is no such page' }, h('p', null, h('a', { href: to([]) }, 'To the overview')))
 
 function useTitle(names) {
   const title = [...names.filter(Boolean).map(plain), 'Odradek'].join(' – ')

@@ -1,5 +1,6 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { Page } from '../ui/layout.js'
 import { Badge } from '../ui/states.js'
 import { List } from '../ui/table.js'
 import { plain, Typed } from '../ui/text.js'
@@ -24,22 +25,25 @@ const OPERATIONS = [
 
 const words = name => name.toLowerCase().replaceAll('_', ' ')
 const choices = names => names.map(name => [name, words(name)])
-const sentence = acl =>
-  `${acl.principal} ${acl.permission === 'DENY' ? 'may not' : 'may'} ${words(acl.operation)} ${words(acl.resourceType)} ${acl.name}`
+
+function sentence({ principal, permission, operation, resourceType, name }) {
+  const may = permission === 'DENY' ? 'may not' : 'may'
+  return `${principal} ${may} ${words(operation)} ${words(resourceType)} ${name}`
+}
 
 export function Acls({ route, me }) {
   const mayAlter = me.may.alterCluster && me.may.seeAcls
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'ACLs'),
+    Page,
+    { title: 'ACLs' },
     h(List, {
       path: 'acls',
       noun: 'ACL',
       route,
       keyOf: acl => JSON.stringify(acl),
       empty:
-        'There is no ACL. With an authorizer, only super users may do anything then, unless allow.everyone.if.no.acl.found is true.',
+        'There is no ACL. With an authorizer, only super users may do anything then, ' +
+        'unless allow.everyone.if.no.acl.found is true.',
       columns: reload => [
         { name: 'Principal', cell: acl => h(Typed, { text: acl.principal }) },
         {

@@ -1,5 +1,6 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { Page } from '../ui/layout.js'
 import { duration, measured } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
 import { Tabs } from '../ui/tabs.js'
@@ -13,9 +14,8 @@ export function ClientMetrics({ route, me }) {
     ...(me.may.describeCluster && { values: ['Values', () => h(Values, { route, me })] })
   }
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Metrics of clients'),
+    Page,
+    { title: 'Metrics of clients' },
     h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages })
   )
 }
@@ -60,24 +60,25 @@ function Subscriptions({ route, me }) {
         { name: 'Metrics', cell: each => h(Lines, { text: each.metrics }) },
         { name: 'Every', cell: each => duration(each.intervalMs), isNumber: true },
         { name: 'Clients', cell: each => h(Lines, { text: each.match, none: 'all' }) },
-        {
-          name: 'Change',
-          cell: each =>
-            mayAlter && [
-              h(Opener, { key: 'change', label: 'Change', name: `Change ${plain(each.name)}` }, onClose =>
-                h(Alter, { subscription: each, onClose, onDone: reload })
-              ),
-              h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${plain(each.name)}` }, onClose =>
-                h(Delete, { name: each.name, onClose, onDone: reload })
-              )
-            ]
-        }
+        { name: 'Change', cell: subscription => mayAlter && h(Actions, { subscription, onDone: reload }) }
       ],
       bar: reload =>
         mayAlter &&
         h(Opener, { label: 'Add a subscription', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
     })
   )
+}
+
+function Actions({ subscription, onDone }) {
+  const { name } = subscription
+  return [
+    h(Opener, { key: 'change', label: 'Change', name: `Change ${plain(name)}` }, onClose =>
+      h(Alter, { subscription, onClose, onDone })
+    ),
+    h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${plain(name)}` }, onClose =>
+      h(Delete, { name, onClose, onDone })
+    )
+  ]
 }
 
 /** Settings that are lists come as an array, or with commas. */

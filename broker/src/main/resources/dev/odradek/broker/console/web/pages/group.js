@@ -1,6 +1,7 @@
 import { h } from '../ui/dom.js'
 import { Ask, Opener, sends } from '../ui/form.js'
-import { count, counted, duration, plus } from '../ui/numbers.js'
+import { DetailPage, NameLink } from '../ui/layout.js'
+import { count, counted, duration, offset, plus } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
 import { useAhead, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
@@ -15,30 +16,25 @@ export function Group({ route }) {
   const from = useServer('group', { id }, 3000)
   useAhead(from, tab === 'settings' && settingsRequest('group', id))
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, h('a', { href: to(['groups']) }, 'Groups'), ' / ', h(Typed, { text: id })),
-    h(Loaded, {
-      from,
-      children: group =>
-        h(Tabs, {
-          parts: ['groups', id],
-          tab,
-          pages: {
-            '': ['Offsets', () => h(Offsets, { group, reload: from.reload })],
-            members: ['Members', () => h(Members, { members: group.members })],
-            ...(group.may.seeConfigs && {
-              settings: ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: group.may.alterConfigs })]
-            })
-          }
-        })
-    })
+    DetailPage,
+    { section: 'groups', sectionName: 'Groups', name: id },
+    h(Loaded, { from, children: group => h(GroupTabs, { group, id, tab, reload: from.reload }) })
   )
+}
+
+function GroupTabs({ group, id, tab, reload }) {
+  const { may, members } = group
+  const pages = {
+    '': ['Offsets', () => h(Offsets, { group, reload })],
+    members: ['Members', () => h(Members, { members })]
+  }
+  if (may.seeConfigs)
+    pages.settings = ['Settings', () => h(Settings, { type: 'group', name: id, mayAlter: may.alterConfigs })]
+  return h(Tabs, { parts: ['groups', id], tab, pages })
 }
 
 function Offsets({ group, reload }) {
   const { id, may, offsets, members } = group
-  const behind = offsets.toSorted((a, b) => Number(b.lagRecords ?? 0) - Number(a.lagRecords ?? 0))
   const lag = offsets.reduce((sum, each) => plus(sum, each.lagRecords ?? 0), 0)
   return [
     h(
@@ -60,30 +56,29 @@ function Offsets({ group, reload }) {
     ),
     offsets.length === 0
       ? h(Empty, { key: 'none' }, 'This group has committed no offset.')
-      : h(LongTable, {
-          key: 'table',
-          caption: 'Offsets, largest lag first',
-          noun: 'partition',
-          rows: behind,
-          keyOf: each => `${each.partition} ${each.topic}`,
-          columns: [
-            {
-              name: 'Topic',
-              cell: each => h('a', { href: to(['topics', each.topic]) }, h(Typed, { text: each.topic }))
-            },
-            { name: 'Partition', cell: each => each.partition, isNumber: true },
-            { name: 'Lag', cell: each => count(each.lagRecords), isNumber: true },
-            { name: 'Lag in time', cell: each => duration(each.lagMs), isNumber: true },
-            {
-              name: group.type === 'share' ? 'Start offset' : 'Committed',
-              cell: each => (each.committed == null ? '–' : String(each.committed)),
-              isNumber: true
-            },
-            { name: 'End', cell: each => (each.end == null ? '–' : String(each.end)), isNumber: true }
-          ]
-        })
+      : h(OffsetTable, { key: 'table', group })
   ]
 }
+
+const OffsetTable = ({ group }) =>
+  h(LongTable, {
+    caption: 'Offsets, largest lag first',
+    noun: 'partition',
+    rows: group.offsets.toSorted((a, b) => Number(b.lagRecords ?? 0) - Number(a.lagRecords ?? 0)),
+    keyOf: each => `${each.partition} ${each.topic}`,
+    columns: [
+      { name: 'Topic', cell: each => h(NameLink, { section: 'topics', name: each.topic }) },
+      { name: 'Partition', cell: each => each.partition, isNumber: true },
+      { name: 'Lag', cell: each => count(each.lagRecords), isNumber: true },
+      { name: 'Lag in time', cell: each => duration(each.lagMs), isNumber: true },
+      {
+        name: group.type === 'share' ? 'Start offset' : 'Committed',
+        cell: each => offset(each.committed),
+        isNumber: true
+      },
+      { name: 'End', cell: each => offset(each.end), isNumber: true }
+    ]
+  })
 
 const Members = ({ members }) =>
   members.length === 0
@@ -103,27 +98,17 @@ const Members = ({ members }) =>
         ]
       })
 
-const Assignment = ({ assignment }) =>
-  assignment.length === 0
-    ? 'none'
-    : h(
-        'ul',
-        { class: 'plain' },
-        assignment.map(({ topic, partitions }) =>
-          h('li', { key: topic }, h(Typed, { text: topic }), ': ', partitions.join(', '))
-        )
-      )
+function Assignment({ assignment }) {
+  const item = ({ topic, partitions }) =>
+    h('li', { key: topic }, h(Typed, { text: topic }), ': ', partitions.join(', '))
+  return assignment.length === 0 ? 'none' : h('ul', { class: 'plain' }, assignment.map(item))
+}
 
 /** Of a member of a Streams group, by their role. */
 function Tasks({ tasks }) {
   const roles = Object.entries(tasks).filter(([, names]) => names.length > 0)
-  return roles.length === 0
-    ? 'none'
-    : h(
-        'ul',
-        { class: 'plain' },
-        roles.map(([role, names]) => h('li', { key: role }, `${role}: `, h(Typed, { text: names.join(', ') })))
-      )
+  const item = ([role, names]) => h('li', { key: role }, `${role}: `, h(Typed, { text: names.join(', ') }))
+  return roles.length === 0 ? 'none' : h('ul', { class: 'plain' }, roles.map(item))
 }
 
 function Delete({ id, onClose }) {

@@ -1,14 +1,13 @@
 import { h } from '../ui/dom.js'
+import { NameLink, Page } from '../ui/layout.js'
 import { count, duration } from '../ui/numbers.js'
-import { to } from '../ui/route.js'
 import { List } from '../ui/table.js'
 import { Typed } from '../ui/text.js'
 
 export function Groups({ route, me }) {
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Groups'),
+    Page,
+    { title: 'Groups' },
     h(List, {
       path: 'groups',
       noun: 'group',
@@ -19,7 +18,7 @@ export function Groups({ route, me }) {
         missing.length > 0 &&
         h('p', { class: 'problem' }, `Without those of node ${missing.join(', ')}, which did not answer.`),
       columns: () => [
-        { name: 'Id', cell: group => h('a', { href: to(['groups', group.id]) }, h(Typed, { text: group.id })) },
+        { name: 'Id', cell: group => h(NameLink, { section: 'groups', name: group.id }) },
         { name: 'Lag', cell: group => count(group.lagRecords), isNumber: true },
         { name: 'Lag in time', cell: group => duration(group.lagMs), isNumber: true },
         { name: 'State', cell: group => group.state },

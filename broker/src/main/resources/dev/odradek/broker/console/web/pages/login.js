@@ -3,7 +3,9 @@ import { Field, filled } from '../ui/form.js'
 import { post } from '../ui/server.js'
 import { Problem } from '../ui/states.js'
 
-/** @param obstacle why the node would reject any password on this connection; the form is then hidden, so that none is sent */
+/**
+ * @param obstacle why the node rejects all passwords on this connection; the form is then hidden so that none is sent
+ */
 export function Login({ obstacle, onDone }) {
   const [failure, setFailure] = useState()
   const isBusy = useRef(false)

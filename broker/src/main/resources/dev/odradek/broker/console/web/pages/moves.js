@@ -1,18 +1,17 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { NameLink, Page } from '../ui/layout.js'
 import { bytes } from '../ui/numbers.js'
-import { to } from '../ui/route.js'
 import { List } from '../ui/table.js'
-import { plain, Typed } from '../ui/text.js'
+import { plain } from '../ui/text.js'
 
 const ids = text => text.split(/[, ]+/).filter(Boolean).map(Number)
 
 export function Moves({ route, me }) {
   const mayAlter = me.may.alterCluster
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Moves of replicas'),
+    Page,
+    { title: 'Moves of replicas' },
     h(List, {
       path: 'moves',
       noun: 'move',
@@ -21,7 +20,7 @@ export function Moves({ route, me }) {
       keyOf: move => `${move.partition} ${move.topic}`,
       empty: 'No replica is on its way to another node.',
       columns: reload => [
-        { name: 'Topic', cell: move => h('a', { href: to(['topics', move.topic]) }, h(Typed, { text: move.topic })) },
+        { name: 'Topic', cell: move => h(NameLink, { section: 'topics', name: move.topic }) },
         { name: 'Partition', cell: move => move.partition, isNumber: true },
         { name: 'Replicas', cell: move => move.replicas.join(', ') },
         { name: 'Coming', cell: move => move.adding.join(', ') || 'none' },

@@ -1,4 +1,5 @@
 import { h } from '../ui/dom.js'
+import { Page } from '../ui/layout.js'
 import { useAhead, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
 import { Loaded } from '../ui/states.js'
@@ -11,9 +12,8 @@ export function NodeSettings({ route, me }) {
   useAhead(from, settingsRequest('broker', tab.replace('node-', '')))
   const of = name => h(Settings, { key: name, type: 'broker', name, mayAlter: me.may.alterConfigs })
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Settings of nodes'),
+    Page,
+    { title: 'Settings of nodes' },
     h(Loaded, {
       from,
       children: ({ nodes }) => {

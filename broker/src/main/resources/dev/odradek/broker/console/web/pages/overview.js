@@ -1,5 +1,6 @@
 import { Chart } from '../ui/chart.js'
 import { h, useEffect, useState } from '../ui/dom.js'
+import { Page } from '../ui/layout.js'
 import { bytes, count, counted, duration } from '../ui/numbers.js'
 import { to } from '../ui/route.js'
 import { useServer } from '../ui/server.js'
@@ -26,12 +27,7 @@ export function Overview() {
     samples = [...samples.filter(each => at - each.at < SPAN_MS), { at, self }]
     drawn(at)
   }, [self])
-  return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Overview'),
-    h(Loaded, { from, children: data => h(Cluster, { data }) })
-  )
+  return h(Page, { title: 'Overview' }, h(Loaded, { from, children: data => h(Cluster, { data }) }))
 }
 
 function Cluster({ data }) {
@@ -49,27 +45,33 @@ function Cluster({ data }) {
       ]
     }),
     data.self && h(Throughput, { key: 'throughput', self: data.self }),
-    h('h2', { key: 'nodes-title' }, 'Nodes'),
-    h(Table, {
-      key: 'nodes',
-      caption: 'Nodes',
-      rows: data.nodes,
-      keyOf: node => node.id,
-      columns: [
-        { name: 'Id', cell: node => node.id, isNumber: true },
-        {
-          name: 'State',
-          cell: node => (node.alive === false ? h(Badge, { kind: 'bad' }, 'down') : node.alive ? 'alive' : 'unknown')
-        },
-        { name: 'Address', cell: node => node.host != null && h(Typed, { text: `${node.host}:${node.port}` }) },
-        { name: 'Rack', cell: node => (node.rack == null ? '–' : h(Typed, { text: node.rack })) },
-        { name: 'Roles', cell: node => node.roles.join(', ') },
-        { name: 'Leaders', cell: node => count(node.leaders), isNumber: true },
-        { name: 'Replicas', cell: node => count(node.replicas), isNumber: true }
-      ]
-    }),
+    h(Nodes, { key: 'nodes', nodes: data.nodes }),
     data.disks.length > 0 && h(Disks, { key: 'disks', disks: data.disks })
   ]
+}
+
+const Nodes = ({ nodes }) => [
+  h('h2', { key: 'title' }, 'Nodes'),
+  h(Table, {
+    key: 'table',
+    caption: 'Nodes',
+    rows: nodes,
+    keyOf: node => node.id,
+    columns: [
+      { name: 'Id', cell: node => node.id, isNumber: true },
+      { name: 'State', cell: nodeState },
+      { name: 'Address', cell: node => node.host != null && h(Typed, { text: `${node.host}:${node.port}` }) },
+      { name: 'Rack', cell: node => (node.rack == null ? '–' : h(Typed, { text: node.rack })) },
+      { name: 'Roles', cell: node => node.roles.join(', ') },
+      { name: 'Leaders', cell: node => count(node.leaders), isNumber: true },
+      { name: 'Replicas', cell: node => count(node.replicas), isNumber: true }
+    ]
+  })
+]
+
+function nodeState(node) {
+  if (node.alive === false) return h(Badge, { kind: 'bad' }, 'down')
+  return node.alive ? 'alive' : 'unknown'
 }
 
 const isStalled = disk => !disk.failure && disk.stalledMs > 0

@@ -1,4 +1,5 @@
 import { h } from '../ui/dom.js'
+import { Page } from '../ui/layout.js'
 import { count, duration, time } from '../ui/numbers.js'
 import { useServer } from '../ui/server.js'
 import { Badge, Empty, Facts, Loaded } from '../ui/states.js'
@@ -6,37 +7,31 @@ import { Table } from '../ui/table.js'
 
 export function Quorum() {
   const from = useServer('quorum', {}, 2000)
-  return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Quorum'),
-    h(Loaded, {
-      from,
-      children: quorum => [
-        quorum.leaderId < 0 &&
-          h(
-            'ul',
-            { key: 'troubles', class: 'troubles' },
-            h('li', { class: 'bad' }, 'No leader: nothing in the cluster can be changed.')
-          ),
-        h(Facts, {
-          key: 'facts',
-          facts: [
-            ['Leader', quorum.leaderId < 0 ? 'none' : `node ${quorum.leaderId}`],
-            ['Epoch', String(quorum.epoch)],
-            ['High watermark', String(quorum.highWatermark)]
-          ]
-        }),
-        h('h2', { key: 'voters-title' }, 'Voters'),
-        h(Replicas, { key: 'voters', caption: 'Voters', replicas: quorum.voters, leader: quorum.leaderId }),
-        h('h2', { key: 'observers-title' }, 'Observers'),
-        quorum.observers.length > 0
-          ? h(Replicas, { key: 'observers', caption: 'Observers', replicas: quorum.observers })
-          : h(Empty, { key: 'observers' }, 'Every node votes.')
-      ]
-    })
-  )
+  return h(Page, { title: 'Quorum' }, h(Loaded, { from, children: quorum => h(QuorumState, { quorum }) }))
 }
+
+const QuorumState = ({ quorum }) => [
+  quorum.leaderId < 0 &&
+    h(
+      'ul',
+      { key: 'troubles', class: 'troubles' },
+      h('li', { class: 'bad' }, 'No leader: nothing in the cluster can be changed.')
+    ),
+  h(Facts, {
+    key: 'facts',
+    facts: [
+      ['Leader', quorum.leaderId < 0 ? 'none' : `node ${quorum.leaderId}`],
+      ['Epoch', String(quorum.epoch)],
+      ['High watermark', String(quorum.highWatermark)]
+    ]
+  }),
+  h('h2', { key: 'voters-title' }, 'Voters'),
+  h(Replicas, { key: 'voters', caption: 'Voters', replicas: quorum.voters, leader: quorum.leaderId }),
+  h('h2', { key: 'observers-title' }, 'Observers'),
+  quorum.observers.length > 0
+    ? h(Replicas, { key: 'observers', caption: 'Observers', replicas: quorum.observers })
+    : h(Empty, { key: 'observers' }, 'Every node votes.')
+]
 
 const Replicas = ({ caption, replicas, leader }) =>
   h(Table, {

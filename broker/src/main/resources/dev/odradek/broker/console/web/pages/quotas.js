@@ -1,5 +1,6 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { Page } from '../ui/layout.js'
 import { List } from '../ui/table.js'
 import { plain, Typed } from '../ui/text.js'
 
@@ -27,9 +28,8 @@ const nameOf = entity =>
 export function Quotas({ route, me }) {
   const mayAlter = me.may.alterConfigs
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Quotas'),
+    Page,
+    { title: 'Quotas' },
     h(List, {
       path: 'quotas',
       noun: 'quota',
@@ -38,38 +38,30 @@ export function Quotas({ route, me }) {
       empty: 'There is no quota: clients take what they can get.',
       columns: reload => [
         { name: 'For', cell: quota => h(Typed, { text: nameOf(quota.entity) }) },
-        {
-          name: 'Limits',
-          cell: quota =>
-            h(
-              'ul',
-              { class: 'plain' },
-              Object.entries(quota.values).map(([name, value]) =>
-                h('li', { key: name }, h('code', null, name), ` ${value}`)
-              )
-            )
-        },
-        {
-          name: 'Change',
-          cell: quota =>
-            mayAlter && [
-              h(
-                Opener,
-                { key: 'change', label: 'Change', name: `Change quota of ${plain(nameOf(quota.entity))}` },
-                onClose => h(Alter, { quota, onClose, onDone: reload })
-              ),
-              h(
-                Opener,
-                { key: 'delete', label: 'Delete', name: `Delete quota of ${plain(nameOf(quota.entity))}` },
-                onClose => h(Delete, { quota, onClose, onDone: reload })
-              )
-            ]
-        }
+        { name: 'Limits', cell: quota => h(Limits, { values: quota.values }) },
+        { name: 'Change', cell: quota => mayAlter && h(Actions, { quota, onDone: reload }) }
       ],
       bar: reload =>
         mayAlter && h(Opener, { label: 'Set a quota', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
     })
   )
+}
+
+function Limits({ values }) {
+  const item = ([name, value]) => h('li', { key: name }, h('code', null, name), ` ${value}`)
+  return h('ul', { class: 'plain' }, Object.entries(values).map(item))
+}
+
+function Actions({ quota, onDone }) {
+  const subject = `quota of ${plain(nameOf(quota.entity))}`
+  return [
+    h(Opener, { key: 'change', label: 'Change', name: `Change ${subject}` }, onClose =>
+      h(Alter, { quota, onClose, onDone })
+    ),
+    h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${subject}` }, onClose =>
+      h(Delete, { quota, onClose, onDone })
+    )
+  ]
 }
 
 function Alter({ quota, ...dialog }) {

@@ -1,6 +1,7 @@
 import { Data, FORMATS, Glance } from '../ui/bytes.js'
 import { h, useLayoutEffect, useRef, useState } from '../ui/dom.js'
 import { Ask, Field, filled, Opener, sends } from '../ui/form.js'
+import { Pager } from '../ui/layout.js'
 import { liveRequest, places, useLive } from '../ui/live.js'
 import { count, counted, time, whole } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
@@ -10,6 +11,7 @@ import { Table } from '../ui/table.js'
 import { Typed } from '../ui/text.js'
 
 const LIMIT = 50
+const HOUR_MS = 3_600_000
 
 const FROM = [
   ['last', 'the last ones'],
@@ -56,7 +58,7 @@ function Choice({ topic, parameters, readAgain }) {
   function submitted(event) {
     event.preventDefault()
     const fields = filled(event.target)
-    const at = from === 'time' ? new Date(fields.at).getTime() : from === 'offset' ? whole(fields.at) : undefined
+    const at = parseStart(from, fields.at)
     if (from === 'offset' && fields.partition === '') {
       setFailure(new Error('Each partition has offsets of its own: choose a partition.'))
     } else if (at === null || Number.isNaN(at)) {
@@ -88,27 +90,7 @@ function Choice({ topic, parameters, readAgain }) {
       defaultValue: asked,
       onChange: event => setFrom(event.target.value)
     }),
-    from === 'offset' &&
-      h(Field, {
-        key: 'offset',
-        label: 'Offset',
-        name: 'at',
-        inputMode: 'numeric',
-        required: true,
-        defaultValue: parameters.from === from ? parameters.at : '0'
-      }),
-    from === 'time' &&
-      h(Field, {
-        key: 'time',
-        label: 'Time',
-        name: 'at',
-        type: 'datetime-local',
-        step: 1,
-        required: true,
-        defaultValue: time(parameters.from === from ? parameters.at : Date.now() - 3_600_000)
-          .slice(0, 19)
-          .replace(' ', 'T')
-      }),
+    h(StartField, { from, parameters }),
     from !== 'live' &&
       h(Field, {
         label: 'At most',
@@ -124,35 +106,54 @@ function Choice({ topic, parameters, readAgain }) {
   )
 }
 
+/** The offset or timestamp at which to start reading; undefined if `from` needs none. */
+function parseStart(from, text) {
+  if (from === 'time') return new Date(text).getTime()
+  return from === 'offset' ? whole(text) : undefined
+}
+
+/** The field for the offset or the time at which to start. Other kinds of start need none. */
+function StartField({ from, parameters }) {
+  const field = { key: from, name: 'at', required: true }
+  const initial = fallback => (parameters.from === from ? parameters.at : fallback)
+  switch (from) {
+    case 'offset':
+      return h(Field, { ...field, label: 'Offset', inputMode: 'numeric', defaultValue: initial('0') })
+    case 'time': {
+      const start = time(initial(Date.now() - HOUR_MS))
+      const defaultValue = start.slice(0, 19).replace(' ', 'T')
+      return h(Field, { ...field, label: 'Time', type: 'datetime-local', step: 1, defaultValue })
+    }
+    default:
+      return null
+  }
+}
+
 function Stored({ topic, parameters, format }) {
+  const from = useServer(...recordsRequest(topic, parameters))
+  return h(Loaded, { from, children: data => h(StoredRecords, { topic, parameters, format, data }) })
+}
+
+function StoredRecords({ topic, parameters, format, data }) {
   const { partition, from = 'last', limit = LIMIT } = parameters
-  const server = useServer(...recordsRequest(topic, parameters))
-  return h(Loaded, {
-    from: server,
-    children: ({ records, start, end, nextOffset, next }) => [
-      start != null &&
-        h('p', { key: 'range' }, `Partition ${partition} has offsets from ${start} to ${end}, the end not included.`),
-      records.length > 0
-        ? h(Rows, { key: 'rows', records: from === 'last' ? records.toReversed() : records, format })
-        : h(Empty, { key: 'empty' }, 'There is no record there.'),
-      from !== 'last' &&
-        (next ? records.length === Number(limit) : nextOffset < end) &&
-        h(
-          'nav',
-          { key: 'pager', class: 'pager', 'aria-label': 'Pages' },
-          h(
-            'a',
-            {
-              href: to(['topics', topic, 'records'], {
-                ...parameters,
-                ...(next ? { from: 'places', at: places(next) } : { from: 'offset', at: nextOffset })
-              })
-            },
-            'Next records'
-          )
-        )
-    ]
-  })
+  const { records, start, end, nextOffset, next } = data
+  const rows = from === 'last' ? records.toReversed() : records
+  const hasMore = next ? records.length === Number(limit) : nextOffset < end
+  return [
+    start != null &&
+      h('p', { key: 'range' }, `Partition ${partition} has offsets from ${start} to ${end}, the end not included.`),
+    rows.length > 0
+      ? h(Rows, { key: 'rows', records: rows, format })
+      : h(Empty, { key: 'empty' }, 'There is no record there.'),
+    from !== 'last' && hasMore && h(NextRecords, { key: 'pager', topic, parameters, next, nextOffset })
+  ]
+}
+
+/** Continues at `next`, an offset for each partition, or at `nextOffset` if only one partition is read. */
+function NextRecords({ topic, parameters, next, nextOffset }) {
+  const start = next ? { from: 'places', at: places(next) } : { from: 'offset', at: nextOffset }
+  const href = to(['topics', topic, 'records'], { ...parameters, ...start })
+  return h(Pager, null, h('a', { href }, 'Next records'))
 }
 
 function Live({ topic, partition, format }) {
@@ -160,28 +161,28 @@ function Live({ topic, partition, format }) {
   return h(
     'div',
     null,
-    failure
-      ? h(Problem, { failure })
-      : h(
-          'p',
-          { class: isLive ? 'live' : 'loading', role: 'status' },
-          isLive ? 'Live: the newest record is on top.' : 'Loading …'
-        ),
+    failure ? h(Problem, { failure }) : h(LiveStatus, { isLive }),
     records.length > 0 && h(Rows, { records, format }),
     isLive && records.length === 0 && h(Empty, null, 'There is no record yet.')
   )
+}
+
+function LiveStatus({ isLive }) {
+  const [kind, text] = isLive ? ['live', 'Live: the newest record is on top.'] : ['loading', 'Loading …']
+  return h('p', { class: kind, role: 'status' }, text)
 }
 
 const keyOf = record => `${record.partition}/${record.offset}`
 
 function Rows({ records, format }) {
   const [open, setOpen] = useState([])
+  const isOpen = record => open.includes(keyOf(record))
   const toggle = key => setOpen(open.includes(key) ? open.filter(each => each !== key) : [...open, key])
   return h(Table, {
     caption: 'Records',
     rows: records,
     keyOf,
-    below: record => open.includes(keyOf(record)) && h(Whole, { record, format }),
+    below: record => isOpen(record) && h(Whole, { record, format }),
     columns: [
       { name: 'Offset', cell: record => String(record.offset), isNumber: true },
       { name: 'Partition', cell: record => record.partition, isNumber: true },
@@ -189,22 +190,19 @@ function Rows({ records, format }) {
       { name: 'Key', cell: record => h(Glance, { data: record.key }) },
       {
         name: 'Value',
-        cell: record =>
-          h(
-            'button',
-            {
-              type: 'button',
-              class: 'more',
-              'aria-expanded': open.includes(keyOf(record)),
-              onClick: () => toggle(keyOf(record))
-            },
-            h(Glance, { data: record.value }),
-            record.headers.length > 0 && h('small', null, ` ${counted(record.headers.length, 'header')}`)
-          )
+        cell: record => h(ValueToggle, { record, isOpen: isOpen(record), onClick: () => toggle(keyOf(record)) })
       }
     ]
   })
 }
+
+const ValueToggle = ({ record, isOpen, onClick }) =>
+  h(
+    'button',
+    { type: 'button', class: 'more', 'aria-expanded': isOpen, onClick },
+    h(Glance, { data: record.value }),
+    record.headers.length > 0 && h('small', null, ` ${counted(record.headers.length, 'header')}`)
+  )
 
 const Whole = ({ record, format }) => [
   h('h2', { key: 'key' }, 'Key'),

@@ -60,18 +60,24 @@ function Plan({ group, title, onClose, onPlanned }) {
       hint: 'Numbers with commas between them.'
     }),
     h(Field, { label: 'To', options: TO, value: to, onChange: event => setTo(event.target.value) }),
-    to === 'time' &&
-      h(Field, { key: 'time', label: 'Time', name: 'value', type: 'datetime-local', step: 1, required: true }),
-    (to === 'offset' || to === 'shift') &&
-      h(Field, {
-        key: 'number',
-        label: to === 'offset' ? 'Offset' : 'Records',
-        name: 'value',
-        required: true,
-        pattern: '-?[0-9]+',
-        hint: to === 'shift' ? 'Less than 0 goes back.' : undefined
-      })
+    h(TargetField, { to })
   )
+}
+
+/** The field for the time, the offset or the shift. The other targets need none. */
+function TargetField({ to }) {
+  const field = { name: 'value', required: true }
+  const number = { ...field, key: 'number', pattern: '-?[0-9]+' }
+  switch (to) {
+    case 'time':
+      return h(Field, { ...field, key: 'time', label: 'Time', type: 'datetime-local', step: 1 })
+    case 'offset':
+      return h(Field, { ...number, label: 'Offset' })
+    case 'shift':
+      return h(Field, { ...number, label: 'Records', hint: 'Less than 0 goes back.' })
+    default:
+      return null
+  }
 }
 
 const partitionsOf = text => (text.trim() === '' ? null : text.split(/[, ]+/).filter(Boolean).map(Number))

@@ -1,13 +1,14 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
-import { bytes, count, minus } from '../ui/numbers.js'
+import { DetailPage, Pager } from '../ui/layout.js'
+import { bytes, count, minus, offset } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
 import { useAhead, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
 import { Badge, Facts, Loaded } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 import { Tabs } from '../ui/tabs.js'
-import { plain, Typed } from '../ui/text.js'
+import { plain } from '../ui/text.js'
 import { Records, recordsRequest } from './records.js'
 
 export function Topic({ route }) {
@@ -19,24 +20,19 @@ export function Topic({ route }) {
     tab === 'records' ? recordsRequest(name, route.parameters) : tab === 'settings' && settingsRequest('topic', name)
   )
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, h('a', { href: to(['topics']) }, 'Topics'), ' / ', h(Typed, { text: name })),
-    h(Loaded, {
-      from,
-      children: topic => {
-        const { may } = topic
-        const pages = {
-          '': ['Partitions', () => h(Partitions, { topic, route, reload: from.reload })],
-          ...(may.read && { records: ['Records', () => h(Records, { topic, route })] }),
-          ...(may.seeConfigs && {
-            settings: ['Settings', () => h(Settings, { type: 'topic', name, mayAlter: may.alterConfigs })]
-          })
-        }
-        return h(Tabs, { parts: ['topics', name], tab, pages })
-      }
-    })
+    DetailPage,
+    { section: 'topics', sectionName: 'Topics', name },
+    h(Loaded, { from, children: topic => h(TopicTabs, { topic, name, tab, route, reload: from.reload }) })
   )
+}
+
+function TopicTabs({ topic, name, tab, route, reload }) {
+  const { may } = topic
+  const pages = { '': ['Partitions', () => h(Partitions, { topic, route, reload })] }
+  if (may.read) pages.records = ['Records', () => h(Records, { topic, route })]
+  if (may.seeConfigs)
+    pages.settings = ['Settings', () => h(Settings, { type: 'topic', name, mayAlter: may.alterConfigs })]
+  return h(Tabs, { parts: ['topics', name], tab, pages })
 }
 
 function Partitions({ topic, route, reload }) {
@@ -62,30 +58,21 @@ function Partitions({ topic, route, reload }) {
       rows: partitions.items,
       keyOf: each => each.id,
       columns: [
-        {
-          name: 'Partition',
-          cell: each =>
-            may.read ? h('a', { href: to(['topics', name, 'records'], { partition: each.id }) }, each.id) : each.id,
-          isNumber: true
-        },
+        { name: 'Partition', cell: each => (may.read ? recordsLink(name, each.id) : each.id), isNumber: true },
         { name: 'State', cell: each => h(State, { each }) },
         { name: 'Leader', cell: each => (hasLeader(each) ? each.leader : 'none'), isNumber: true },
         { name: 'Replicas', cell: each => each.replicas.join(', ') },
         { name: 'In sync', cell: each => each.isr.join(', ') },
         { name: 'Start', cell: each => offset(each.start), isNumber: true },
         { name: 'End', cell: each => offset(each.end), isNumber: true },
-        {
-          name: 'Records',
-          cell: each => (each.start == null || each.end == null ? '–' : count(minus(each.end, each.start))),
-          isNumber: true
-        },
+        { name: 'Records', cell: recordCount, isNumber: true },
         { name: 'Size on this node', cell: each => bytes(each.size), isNumber: true }
       ]
     }),
     (after || partitions.next != null) &&
       h(
-        'nav',
-        { key: 'pager', class: 'pager', 'aria-label': 'Pages' },
+        Pager,
+        { key: 'pager' },
         after && h('a', { href: to(['topics', name]) }, 'First page'),
         partitions.next != null && h('a', { href: to(['topics', name], { after: partitions.next }) }, 'Next page')
       )
@@ -93,7 +80,8 @@ function Partitions({ topic, route, reload }) {
 }
 
 const hasLeader = partition => partition.leader != null && partition.leader >= 0
-const offset = n => (n == null ? '–' : String(n))
+const recordCount = ({ start, end }) => (start == null || end == null ? '–' : count(minus(end, start)))
+const recordsLink = (topic, partition) => h('a', { href: to(['topics', topic, 'records'], { partition }) }, partition)
 
 function State({ each }) {
   if (!hasLeader(each)) return h(Badge, { kind: 'bad' }, 'offline')

@@ -1,31 +1,26 @@
 import { h } from '../ui/dom.js'
-import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { Ask, Checkbox, Field, Opener, sends } from '../ui/form.js'
+import { NameLink, Page } from '../ui/layout.js'
 import { bytes, count } from '../ui/numbers.js'
 import { go, to } from '../ui/route.js'
+import { read as readSettings } from '../ui/settings.js'
 import { Badge } from '../ui/states.js'
 import { List } from '../ui/table.js'
-import { Typed } from '../ui/text.js'
-import { read as readSettings } from '../ui/settings.js'
 
 export function Topics({ route, me }) {
   const { internal, troubled } = route.parameters
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Topics'),
+    Page,
+    { title: 'Topics' },
     h(List, {
       path: 'topics',
       noun: 'topic',
       route,
       ask: { internal, troubled },
       keyOf: topic => topic.name,
-      empty: troubled
-        ? 'Every partition has a leader and all its replicas in sync.'
-        : me.user == null
-          ? 'There is no topic yet.'
-          : 'There is no topic that you may see.',
+      empty: emptyText(troubled, me),
       columns: () => [
-        { name: 'Name', cell: topic => h('a', { href: to(['topics', topic.name]) }, h(Typed, { text: topic.name })) },
+        { name: 'Name', cell: topic => h(NameLink, { section: 'topics', name: topic.name }) },
         { name: 'State', cell: topic => h(State, { topic }) },
         { name: 'Partitions', cell: topic => count(topic.partitions), isNumber: true },
         { name: 'Replicas', cell: topic => count(topic.replicationFactor), isNumber: true },
@@ -42,16 +37,16 @@ export function Topics({ route, me }) {
   )
 }
 
+function emptyText(onlyTroubled, me) {
+  if (onlyTroubled) return 'Every partition has a leader and all its replicas in sync.'
+  return me.user == null ? 'There is no topic yet.' : 'There is no topic that you may see.'
+}
+
 function Only({ route, name, label }) {
   const { parameters } = route
   const changed = event =>
     go(to(['topics'], { ...parameters, after: null, page: null, [name]: event.target.checked && 'true' }))
-  return h(
-    'label',
-    { class: 'check' },
-    h('input', { type: 'checkbox', checked: parameters[name] === 'true', onChange: changed }),
-    label
-  )
+  return h(Checkbox, { label, checked: parameters[name] === 'true', onChange: changed })
 }
 
 function State({ topic }) {

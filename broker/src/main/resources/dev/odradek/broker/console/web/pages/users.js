@@ -1,14 +1,14 @@
 import { h } from '../ui/dom.js'
 import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { Page } from '../ui/layout.js'
 import { List } from '../ui/table.js'
 import { plain, Typed } from '../ui/text.js'
 
 export function Users({ route, me }) {
   const mayAlter = me.may.alterCluster
   return h(
-    'div',
-    null,
-    h('h1', { tabIndex: -1 }, 'Users'),
+    Page,
+    { title: 'Users' },
     h('p', null, 'Those who log in by SASL/SCRAM. Passwords are kept as salted hashes, and nobody can read them.'),
     h(List, {
       path: 'users',
@@ -18,25 +18,7 @@ export function Users({ route, me }) {
       empty: 'No user has a SCRAM password.',
       columns: reload => [
         { name: 'Name', cell: user => h(Typed, { text: user.name }) },
-        {
-          name: 'Mechanisms',
-          cell: user =>
-            h(
-              'ul',
-              { class: 'plain' },
-              user.mechanisms.map(({ mechanism, iterations }) =>
-                h(
-                  'li',
-                  { key: mechanism },
-                  `${mechanism}, ${iterations} iterations `,
-                  mayAlter &&
-                    h(Opener, { label: 'Delete', name: `Delete ${mechanism} of ${plain(user.name)}` }, onClose =>
-                      h(Delete, { name: user.name, mechanism, onClose, onDone: reload })
-                    )
-                )
-              )
-            )
-        },
+        { name: 'Mechanisms', cell: user => h(Mechanisms, { user, mayAlter, reload }) },
         {
           name: 'Change',
           cell: user =>
@@ -50,6 +32,21 @@ export function Users({ route, me }) {
         mayAlter &&
         h(Opener, { label: 'Add a user', kind: 'main' }, onClose => h(Password, { onClose, onDone: reload }))
     })
+  )
+}
+
+function Mechanisms({ user, ...shared }) {
+  const item = credential => h(Mechanism, { key: credential.mechanism, name: user.name, credential, ...shared })
+  return h('ul', { class: 'plain' }, user.mechanisms.map(item))
+}
+
+function Mechanism({ name, credential: { mechanism, iterations }, mayAlter, reload }) {
+  const dialog = onClose => h(Delete, { name, mechanism, onClose, onDone: reload })
+  return h(
+    'li',
+    null,
+    `${mechanism}, ${iterations} iterations `,
+    mayAlter && h(Opener, { label: 'Delete', name: `Delete ${mechanism} of ${plain(name)}` }, dialog)
   )
 }
 

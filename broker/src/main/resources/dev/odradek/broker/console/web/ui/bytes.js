@@ -28,14 +28,11 @@ export function Glance({ data }) {
 export function Data({ data, format }) {
   if (data == null) return h('p', null, h('em', null, 'null'))
   const isHex = format === 'hex' || (format === '' && data.text == null)
+  const content = isHex ? dump(bytesOf(data)) : h(Typed, { text: written(textOf(data), format), lines: true })
   return h(
     'div',
     null,
-    h(
-      'pre',
-      { tabIndex: 0, class: isHex ? 'hex' : undefined },
-      isHex ? dump(bytesOf(data)) : h(Typed, { text: written(textOf(data), format), lines: true })
-    ),
+    h('pre', { tabIndex: 0, class: isHex ? 'hex' : undefined }, content),
     data.truncated && h('p', null, `This is the beginning of ${bytes(data.bytes)} (${count(data.bytes)} bytes).`)
   )
 }

@@ -1,8 +1,8 @@
 const TAKES_FOCUS = 'a[href], button:enabled, input:enabled, select, textarea, summary, [tabindex="0"]'
 
 /**
- * What has the focus may leave the page: the row of a deleted user, the button that resets a setting, the link to more pages. Then
- * what is next to its place gets the focus, and nobody at a keyboard has to begin at the top again.
+ * The focused element may be removed: the row of a deleted user, the button that resets a setting, the link to the next
+ * page. The focus then moves to the nearest element, so that keyboard users do not start at the top again.
  */
 export function keepFocus() {
   let last

@@ -16,20 +16,7 @@ export function Field({ label, hint, options, lines, defaultValue, ...input }) {
   id.current ??= `field-${++ids}`
   const described = hint && `${id.current}-hint`
   const shared = { id: id.current, 'aria-describedby': described, autocomplete: 'off', spellcheck: false, ...input }
-  let control
-  if (options) {
-    control = h(
-      'select',
-      shared,
-      options
-        .map(each => (Array.isArray(each) ? each : [each, each]))
-        .map(([value, text]) => h('option', { key: value, value, defaultSelected: value === defaultValue }, text))
-    )
-  } else {
-    control = lines
-      ? h('textarea', { rows: lines, defaultValue, ...shared })
-      : h('input', { type: 'text', defaultValue, ...shared })
-  }
+  const control = inputElement(shared, { options, lines, defaultValue })
   const name = h('label', { for: id.current }, label)
   return h(
     'div',
@@ -38,6 +25,20 @@ export function Field({ label, hint, options, lines, defaultValue, ...input }) {
     hint && h('small', { id: described }, hint)
   )
 }
+
+function inputElement(attributes, { options, lines, defaultValue }) {
+  if (options) {
+    const pairs = options.map(each => (Array.isArray(each) ? each : [each, each]))
+    const option = ([value, text]) => h('option', { key: value, value, defaultSelected: value === defaultValue }, text)
+    return h('select', attributes, pairs.map(option))
+  }
+  if (lines) return h('textarea', { rows: lines, defaultValue, ...attributes })
+  return h('input', { type: 'text', defaultValue, ...attributes })
+}
+
+/** A checkbox in a bar, outside of a form. */
+export const Checkbox = ({ label, checked, onChange }) =>
+  h('label', { class: 'check' }, h('input', { type: 'checkbox', checked, onChange }), label)
 
 /** What somebody filled in, by the fields' names. */
 export const filled = form => Object.fromEntries(new FormData(form))

@@ -1,4 +1,4 @@
-// JSON whose whole numbers keep all their digits: those that a number cannot hold, such as offsets past 2^53, are BigInts.
+// JSON that keeps all digits of integers. Those too large for a number, such as offsets above 2^53, are BigInts.
 
 export function read(text) {
   return /\d{16}/.test(text) ? JSON.parse(text, exact) : JSON.parse(text)
@@ -19,7 +19,7 @@ export function write(value) {
 /** The text of valid JSON on lines of its own. It is never parsed into values, so numbers stay as they were written. */
 export function indent(text) {
   let depth = 0
-  const line = () => '\n' + '  '.repeat(depth)
+  const line = () => `\n${'  '.repeat(depth)}`
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g) ?? []
   return tokens.reduce((out, token, i) => {
     if (token === '{' || token === '[') {

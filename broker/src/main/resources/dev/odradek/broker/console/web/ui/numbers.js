@@ -64,3 +64,6 @@ export function whole(text) {
   const digits = String(text).trim()
   return /^-?\d+$/.test(digits) ? small(BigInt(digits)) : null
 }
+
+/** An offset, without separators so that it can be copied. */
+export const offset = n => (n == null ? '–' : String(n))

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useState } from './dom.js'
 
-// Addresses within the page, such as #/topics/orders/records?partition=3: they can be shared, and the browser's history has them.
+// Routes are URL fragments, such as #/topics/orders/records?partition=3, so they can be shared and appear in the
+// browser's history.
 
 /** @param parts words of the path, with any characters */
 export function to(parts, parameters = {}) {

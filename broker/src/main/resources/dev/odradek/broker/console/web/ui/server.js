@@ -27,9 +27,9 @@ export function get(path, parameters = {}, signal = undefined) {
 }
 
 /**
- * Asks now for what a part of the page will `get` once `from` has its answer, so that the two requests do not wait for each other.
+ * Prefetches what a component will `get` once `from` has loaded, so that the two requests run in parallel.
  *
- * @param request its path and parameters; false where there is none
+ * @param request its path and parameters; false if there is none
  */
 export function useAhead(from, request) {
   const address = request && addressOf(...request)
@@ -86,9 +86,9 @@ function parsed(text) {
 }
 
 /**
- * What the node says at a path: `data`, once there is some, and `failure`, if the last request had one. It is asked again when the
- * parameters change, after `reload()`, and every `everyMs`, but never while nobody looks at the page. Where two
- * answers say by `changes` that nothing happens, the node keeps the next one back until something does.
+ * The node's response for a path: `data` once it has arrived, and `failure` if the last request failed. The request is
+ * repeated when the parameters change, after `reload()`, and every `everyMs`, but not while the page is hidden. After
+ * two responses with the same `changes`, the node delays the next one until something changes.
  */
 export function useServer(path, parameters = {}, everyMs = 0) {
   const [state, setState] = useState({})

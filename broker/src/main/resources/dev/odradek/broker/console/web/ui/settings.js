@@ -1,5 +1,5 @@
 import { Fragment, h, useState } from './dom.js'
-import { Ask, Field, Opener, sends } from './form.js'
+import { Ask, Checkbox, Field, Opener, sends } from './form.js'
 import { counted } from './numbers.js'
 import { useServer } from './server.js'
 import { Badge, Empty, Loaded } from './states.js'
@@ -42,12 +42,7 @@ function Items({ items, ...about }) {
       'div',
       { key: 'bar', class: 'bar' },
       h(Search, { label: 'Search settings', value: search, onSearch: setSearch }),
-      h(
-        'label',
-        { class: 'check' },
-        h('input', { type: 'checkbox', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }),
-        'Only what is set'
-      ),
+      h(Checkbox, { label: 'Only what is set', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }),
       about.type === 'broker' &&
         about.mayAlter &&
         h(Opener, { label: 'Add a setting' }, onClose => h(Add, { ...about, onClose })),
@@ -71,7 +66,9 @@ function Items({ items, ...about }) {
   ]
 }
 
-/** For what is listed only once it is set: the defaults of all nodes, settings of one listener, throttles of replication. */
+/**
+ * Adds a setting that is listed only once it is set: cluster-wide defaults, listener settings, replication throttles.
+ */
 function Add({ type, name, reload, onClose }) {
   const body = ({ setting, value }) => ({ type, name, set: { [setting.trim()]: value }, delete: [] })
   return h(
@@ -114,48 +111,38 @@ function Value({ each }) {
 const ownSource = (type, name) => (type === 'broker' && name === '' ? 'all brokers' : type)
 
 function Change({ each, type, name, reload }) {
-  const alter = (set, unset, done) =>
-    sends(
-      'configs/alter',
-      fields => ({ type, name, set: set(fields), delete: unset }),
-      () => done
-    )
   const isOwn = each.source === ownSource(type, name)
+  const dialog = component => onClose => h(component, { each, type, name, onClose, onDone: reload })
   return h(
     Fragment,
     null,
-    h(Opener, { label: 'Change', name: `Change ${plain(each.name)}` }, onClose =>
-      h(
-        Ask,
-        {
-          title: plain(each.name),
-          action: 'Change',
-          act: alter(({ value }) => ({ [each.name]: value }), [], `${each.name} was changed.`),
-          onClose,
-          onDone: reload
-        },
-        h(Field, {
-          label: 'Value',
-          name: 'value',
-          defaultValue: each.sensitive ? '' : (each.value ?? ''),
-          hint: each.type && `Type: ${each.type}`,
-          autofocus: true
-        })
-      )
-    ),
-    isOwn &&
-      h(Opener, { label: 'Reset', name: `Reset ${plain(each.name)}` }, onClose =>
-        h(
-          Ask,
-          {
-            title: `Reset ${plain(each.name)}`,
-            action: 'Reset',
-            act: alter(() => ({}), [each.name], `${each.name} was reset.`),
-            onClose,
-            onDone: reload
-          },
-          h('p', null, 'The value goes, and what stands behind it holds again.')
-        )
-      )
+    h(Opener, { label: 'Change', name: `Change ${plain(each.name)}` }, dialog(ChangeDialog)),
+    isOwn && h(Opener, { label: 'Reset', name: `Reset ${plain(each.name)}` }, dialog(ResetDialog))
+  )
+}
+
+function ChangeDialog({ each, type, name, ...dialog }) {
+  const body = ({ value }) => ({ type, name, set: { [each.name]: value }, delete: [] })
+  const act = sends('configs/alter', body, () => `${each.name} was changed.`)
+  return h(
+    Ask,
+    { title: plain(each.name), action: 'Change', act, ...dialog },
+    h(Field, {
+      label: 'Value',
+      name: 'value',
+      defaultValue: each.sensitive ? '' : (each.value ?? ''),
+      hint: each.type && `Type: ${each.type}`,
+      autofocus: true
+    })
+  )
+}
+
+function ResetDialog({ each, type, name, ...dialog }) {
+  const body = () => ({ type, name, set: {}, delete: [each.name] })
+  const act = sends('configs/alter', body, () => `${each.name} was reset.`)
+  return h(
+    Ask,
+    { title: `Reset ${plain(each.name)}`, action: 'Reset', act, ...dialog },
+    h('p', null, 'The value goes, and what stands behind it holds again.')
   )
 }

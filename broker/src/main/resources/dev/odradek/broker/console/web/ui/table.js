@@ -1,4 +1,5 @@
 import { h, useEffect, useLayoutEffect, useRef, useState } from './dom.js'
+import { Pager } from './layout.js'
 import { count, counted } from './numbers.js'
 import { go, to } from './route.js'
 import { useServer } from './server.js'
@@ -17,6 +18,17 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
     ...(i === 0 && { scope: 'row' }),
     ...(each.isNumber && { class: 'number' })
   }))
+  const headings = columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name))
+  function tableRows(row) {
+    const key = keyOf(row)
+    const details = below(row)
+    const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', looks[i], each.cell(row)))
+    if (!details) return h('tr', { key }, cells)
+    return [
+      h('tr', { key, class: 'opened' }, cells),
+      h(DetailsRow, { key: `below ${key}`, colSpan: columns.length }, details)
+    ]
+  }
   return h(
     'div',
     { class: 'scroll', role: 'region', 'aria-label': caption, tabIndex: 0 },
@@ -24,37 +36,14 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
       'table',
       null,
       h('caption', { class: 'for-readers' }, caption),
-      h(
-        'thead',
-        null,
-        h(
-          'tr',
-          null,
-          columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name))
-        )
-      ),
-      h(
-        'tbody',
-        null,
-        rows.flatMap(row => {
-          const key = keyOf(row)
-          const more = below(row)
-          const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', looks[i], each.cell(row)))
-          return more
-            ? [
-                h('tr', { key, class: 'opened' }, cells),
-                h(
-                  'tr',
-                  { key: `below ${key}` },
-                  h('td', { colSpan: columns.length, class: 'below' }, h('div', null, more))
-                )
-              ]
-            : h('tr', { key }, cells)
-        })
-      )
+      h('thead', null, h('tr', null, headings)),
+      h('tbody', null, rows.flatMap(tableRows))
     )
   )
 }
+
+const DetailsRow = ({ colSpan, children }) =>
+  h('tr', null, h('td', { colSpan, class: 'below' }, h('div', null, children)))
 
 /** Rows that are all here already: at first as many as a page of a list has. */
 export function LongTable({ rows, noun, ...table }) {
@@ -158,15 +147,18 @@ export function List({
           ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(from.reload), rows: data.items, keyOf })
           : h(Empty, { key: 'empty' }, search ? `No ${noun} has “${search}” in its name.` : empty),
         (after || data.next != null) &&
-          h(
-            'nav',
-            { key: 'pager', class: 'pager', 'aria-label': 'Pages' },
-            after && h('a', { href: here({ after: null, page: null }) }, 'First page'),
-            h('span', { role: 'status' }, `Page ${shown.current}`),
-            data.next != null &&
-              h('a', { href: here({ after: data.next, page: Number(shown.current) + 1 }) }, 'Next page')
-          )
+          h(ListPager, { key: 'pager', here, page: shown.current, after, next: data.next })
       ]
     })
   )
 }
+
+/** @param here returns the URL of this list with changed parameters */
+const ListPager = ({ here, page, after, next }) =>
+  h(
+    Pager,
+    null,
+    after && h('a', { href: here({ after: null, page: null }) }, 'First page'),
+    h('span', { role: 'status' }, `Page ${page}`),
+    next != null && h('a', { href: here({ after: next, page: Number(page) + 1 }) }, 'Next page')
+  )

@@ -1,5 +1,5 @@
 import { h } from './dom.js'
-import { to } from './route.js'
+import { NavLink } from './layout.js'
 import { Empty } from './states.js'
 
 /**
@@ -10,22 +10,10 @@ import { Empty } from './states.js'
  */
 export function Tabs({ parts, tab, pages }) {
   const page = pages[tab]
+  const link = ([each, [name]]) =>
+    h(NavLink, { key: each, parts: each === '' ? parts : [...parts, each], isCurrent: each === tab }, name)
   return [
-    h(
-      'nav',
-      { key: 'tabs', class: 'tabs', 'aria-label': 'Parts of this page' },
-      Object.entries(pages).map(([each, [name]]) =>
-        h(
-          'a',
-          {
-            key: each,
-            href: to(each === '' ? parts : [...parts, each]),
-            'aria-current': each === tab ? 'page' : undefined
-          },
-          name
-        )
-      )
-    ),
+    h('nav', { key: 'tabs', class: 'tabs', 'aria-label': 'Parts of this page' }, Object.entries(pages).map(link)),
     page
       ? h('div', { key: `of ${tab}` }, page[1]())
       : h(Empty, { key: 'none' }, 'There is no such page, or you may not see it.')

@@ -1,6 +1,6 @@
 import { h } from './dom.js'
 
-// Control characters, marks that change the direction of text, and what else has no picture. A joiner within an emoji has one.
+// Control characters, direction marks and other invisible characters. A joiner within an emoji counts as visible.
 const UNSEEN =
   /(?<!\p{Extended_Pictographic}[\uFE0F\u{1F3FB}-\u{1F3FF}]?)\u200D|[\p{Cc}\p{Zl}\p{Zp}\p{Cs}\u00AD\u061C\u180E\u200B\u200C\u200E\u200F\u202A-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFB\u{E0000}-\u{E007F}]/u
 const EACH_UNSEEN = new RegExp(`(${UNSEEN.source})`, 'gu')
@@ -24,8 +24,8 @@ export const canBeTyped = text => text.length <= 100 && text.trim() === text && 
 export const plain = text => String(text).replace(EACH_UNSEEN, name)
 
 /**
- * A text that somebody typed, or a program sent: never markup, its unseen characters made visible, its direction its own.
- * `lines` keeps line ends and tabs as they are.
+ * Untrusted text: never interpreted as markup, with invisible characters shown and its direction isolated. `lines`
+ * keeps line breaks and tabs.
  */
 export function Typed({ text, lines = false }) {
   const all = String(text)
