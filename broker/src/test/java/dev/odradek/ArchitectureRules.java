@@ -182,6 +182,7 @@ record ArchitectureRules(String root) {
         rules.add(everyClassHasAnArea());
         rules.addAll(noCycles());
         rules.add(onlyStoreSeesTheLog());
+        rules.add(heartbeatProtocolsAreIndependent());
         rules.addAll(purity());
         rules.addAll(silence());
         rules.addAll(noWorldOfItsOwn());
@@ -230,6 +231,13 @@ record ArchitectureRules(String root) {
                 slices().matching(root + ".controller.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".groups.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".log.(*)..").should().beFreeOfCycles());
+    }
+
+    private ArchRule heartbeatProtocolsAreIndependent() {
+        return slices().matching(root + ".groups.(consumer|share|streams)..")
+                .should()
+                .notDependOnEachOther()
+                .because("their common parts belong in groups.heartbeat");
     }
 
     private ArchRule onlyStoreSeesTheLog() {

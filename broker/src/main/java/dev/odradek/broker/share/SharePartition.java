@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// and the [StateVerifier]. Callbacks and requests run after the monitor is released.
 @OwnedBy("its own monitor")
 final class SharePartition implements PartitionListener {
-
     private sealed interface State {}
 
     private record Loading() implements State {}
