@@ -1,6 +1,6 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.base.check.GuardedBy;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.partition.Leadership;
