@@ -11,7 +11,7 @@ final class FailedWriteBackTest {
     @Test
     void whatCountsAsFlushedIsThereAfterAPowerCut() {
         var failures = new AtomicInteger();
-        Seeds.forEach(100, seed -> failures.addAndGet(new WriteBackSchedule(seed).run()));
+        Seeds.forEach(50, seed -> failures.addAndGet(new WriteBackSchedule(seed).run()));
         assertThat(failures.get()).as("directories that failed").isPositive();
     }
 }

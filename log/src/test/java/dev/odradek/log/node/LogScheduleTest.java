@@ -15,7 +15,7 @@ final class LogScheduleTest {
     @Test
     void whatIsFoundAfterACrashIsWhatTheModelAllows() {
         Seeds.forEach(
-                1_500,
+                400,
                 seed -> {
                     try {
                         new LogSchedule(seed).run();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KafkaInteropTest {
     private static final long LIMIT = 64 << 20;
     private static final boolean THOROUGH = Boolean.getBoolean("thorough");
-    private static final int ROUNDS = THOROUGH ? 12 : 5;
+    private static final int ROUNDS = THOROUGH ? 12 : 4;
 
     static List<Codec> codecs() {
         return KafkaBatches.codecs();
@@ -123,7 +123,7 @@ class KafkaInteropTest {
         int many = THOROUGH || codec.equals(Codec.NONE) ? 20_000 : 3_000;
         return switch (round) {
             case 0 -> KafkaBatches.samples(random, 0, 1, 0);
-            case 1 -> KafkaBatches.samples(random, 0, 3, 700_000);
+            case 1 -> KafkaBatches.samples(random, 0, 3, THOROUGH ? 700_000 : 100_000);
             case 2 -> KafkaBatches.samples(random, 12, many, 12);
             default ->
                     KafkaBatches.samples(
