@@ -1,7 +1,7 @@
 package dev.odradek.controller;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import java.util.ArrayList;
@@ -56,7 +56,8 @@ final class OwnTasks {
     private final class Recurring implements Runnable {
         private final LongSupplier intervalMs;
         private final Supplier<Outcome> task;
-        private final GrowingPause failed = new GrowingPause(FAILED_FIRST_MS, FAILED_LAST_MS);
+        private final ExponentialBackoff failed =
+                new ExponentialBackoff(FAILED_FIRST_MS, FAILED_LAST_MS);
         private ScheduledTask next = () -> {};
         private boolean isStopped;
 

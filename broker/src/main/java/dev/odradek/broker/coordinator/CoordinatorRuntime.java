@@ -1,8 +1,8 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.BurstLog;
-import dev.odradek.base.task.GrowingPause;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -306,7 +306,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                     if (before != null) {
                         before.close();
                     }
-                    return load(log, new GrowingPause(RELOAD_FIRST_MS, RELOAD_LAST_MS), 0);
+                    return load(log, new ExponentialBackoff(RELOAD_FIRST_MS, RELOAD_LAST_MS), 0);
                 });
     }
 
@@ -352,7 +352,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     }
 
     /// @param broken how long to wait when it has to be loaded anew
-    private ShardDriver<S> load(CoordinatorLog log, GrowingPause broken, long pauseMs) {
+    private ShardDriver<S> load(CoordinatorLog log, ExponentialBackoff broken, long pauseMs) {
         ShardThreads own = threadsOf(log.logDirectory());
         var driver =
                 new ShardDriver<>(
@@ -370,7 +370,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     }
 
     /// Loads the shard anew in the same epoch.
-    private void reload(CoordinatorLog log, GrowingPause broken) {
+    private void reload(CoordinatorLog log, ExponentialBackoff broken) {
         shards.computeIfPresent(
                 log.partition(),
                 (_, before) -> {

@@ -2,8 +2,8 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.BurstLog;
-import dev.odradek.base.task.GrowingPause;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Located;
@@ -145,7 +145,8 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
         private void failed(ErrorCode error) {
             long tookMs = TimeUnit.NANOSECONDS.toMillis(routes.clock().nanoTime() - sinceNanos);
             if (tookMs < routes.timeoutMs()) {
-                long pauseMs = GrowingPause.afterMs(PAUSE_MS_FIRST, failures++, PAUSE_MS_LAST);
+                long pauseMs =
+                        ExponentialBackoff.delayMs(PAUSE_MS_FIRST, failures++, PAUSE_MS_LAST);
                 routes.timers().schedule(pauseMs, () -> send(List.of(this)));
                 return;
             }

@@ -2,7 +2,7 @@ package dev.odradek.broker.forward;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -50,7 +50,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
     /// Shared with the controller here, which answers on a queue of its own.
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    private final GrowingPause pause = new GrowingPause(RETRY_FIRST_MS, RETRY_LAST_MS);
+    private final ExponentialBackoff backoff =
+            new ExponentialBackoff(RETRY_FIRST_MS, RETRY_LAST_MS);
     private int tries;
 
     ControllerCall(
@@ -163,7 +164,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
             return;
         }
         log.debug("{} has to be asked again: {}", request.api(), reason);
-        queue.schedule(pause.onFailure(), this::look);
+        queue.schedule(backoff.onFailure(), this::look);
     }
 
     private void refuse(ErrorCode error) {

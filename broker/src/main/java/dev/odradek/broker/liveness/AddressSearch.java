@@ -5,6 +5,7 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import io.netty.buffer.ByteBuf;
@@ -75,7 +76,9 @@ final class AddressSearch implements PeerEvents {
         if (tried % addresses.size() != 0) {
             connect();
         } else if (rounds < ROUNDS_MAX) {
-            loop.schedule(FIRST_RETRY_MS << rounds, this::connect);
+            loop.schedule(
+                    ExponentialBackoff.delayMs(FIRST_RETRY_MS, rounds, Long.MAX_VALUE),
+                    this::connect);
         }
     }
 }

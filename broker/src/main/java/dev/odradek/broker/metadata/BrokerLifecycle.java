@@ -1,7 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.metadata.BrokerRegistration;
@@ -85,8 +85,9 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private volatile long brokerEpoch = -1;
     private volatile ClusterImage cluster = ClusterImage.EMPTY;
     private long amendedEpoch = -1;
-    private final GrowingPause unregistered = new GrowingPause(RETRY_FIRST_MS, RETRY_LAST_MS);
-    private final GrowingPause refused;
+    private final ExponentialBackoff unregistered =
+            new ExponentialBackoff(RETRY_FIRST_MS, RETRY_LAST_MS);
+    private final ExponentialBackoff refused;
     private boolean ready;
     private boolean wantsFence;
     private boolean saidDuplicate;
@@ -106,7 +107,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             MetadataPublisher metadata) {
         this.brokerId = brokerId;
         this.heartbeatMs = heartbeatMs;
-        this.refused = new GrowingPause(IMPATIENT_MS, heartbeatMs);
+        this.refused = new ExponentialBackoff(IMPATIENT_MS, heartbeatMs);
         this.queue = queue;
         this.controller = controller;
         this.registration = registration;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ControllerRegistration;
@@ -31,7 +31,7 @@ public final class ControllerRegistrar {
                 Consumer<ControllerRegistrationResponse> answer);
     }
 
-    private final GrowingPause refused = new GrowingPause(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff refused = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private final int nodeId;
     private final Uuid incarnation;
     private final TaskQueue queue;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -42,7 +42,7 @@ public final class DirectoryAssignments {
     private final Map<Replica, Set<Runnable>> listeners = new HashMap<>();
     // Those of the waiting that are sent once more after the controller has responded.
     private final Set<Replica> repeated = new HashSet<>();
-    private final GrowingPause refused = new GrowingPause(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff refused = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     // Said once, not each time.
     private ErrorCode lastError = ErrorCode.NONE;
     private boolean asking;

@@ -58,7 +58,7 @@ final class PipelinedChannel implements PeerChannel {
 
     private final ArrayDeque<PendingRequest<?, ?>> waiting = new ArrayDeque<>();
     private final ArrayDeque<PendingRequest<?, ?>> underWay = new ArrayDeque<>();
-    private final ReconnectBackoff backoff = new ReconnectBackoff();
+    private final ReconnectSchedule reconnects = new ReconnectSchedule();
     private final FailureLog unsupported = new FailureLog(log);
     private @Nullable Link link;
     private @Nullable NodeApiVersions versions;
@@ -202,7 +202,7 @@ final class PipelinedChannel implements PeerChannel {
         if (link != null || reconnect != null) {
             return;
         }
-        long delayMs = backoff.remainingMs(clock.monotonicMs());
+        long delayMs = reconnects.remainingMs(clock.monotonicMs());
         if (delayMs == 0) {
             link = new Link();
             link.begin();
@@ -258,7 +258,7 @@ final class PipelinedChannel implements PeerChannel {
     private void end(String reason) {
         if (link != null) {
             if (link.needsBackoff) {
-                backoff.onFailure(clock.monotonicMs());
+                reconnects.onFailure(clock.monotonicMs());
             }
             link.close();
             link = null;
@@ -268,7 +268,7 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     private void goOn(String reason) {
-        if (backoff.isFailing() && !saidUnreachable) {
+        if (reconnects.isFailing() && !saidUnreachable) {
             saidUnreachable = true;
             log.info("No way to ask another node: {}", reason);
         }
@@ -335,7 +335,7 @@ final class PipelinedChannel implements PeerChannel {
     /// One connection, from the first try to its end.
     private final class Link implements PeerEvents, LoginSequence.Line {
         private final VersionNegotiation negotiation = new VersionNegotiation(requests);
-        private long setupUntilNanos = clock.nanoTime() + backoff.setupMs() * NANOS_PER_MS;
+        private long setupUntilNanos = clock.nanoTime() + reconnects.setupMs() * NANOS_PER_MS;
         private @Nullable PeerConnection connection;
         private @Nullable NodeApiVersions agreed;
         private boolean hasSessionEnd;
@@ -406,7 +406,7 @@ final class PipelinedChannel implements PeerChannel {
             }
             if (versions != null) {
                 needsBackoff = false;
-                backoff.onSuccess();
+                reconnects.onSuccess();
             }
             answer.run();
         }
@@ -446,7 +446,7 @@ final class PipelinedChannel implements PeerChannel {
         void logIn() {
             if (login != null) {
                 versions = null;
-                setupUntilNanos = lastAnswerNanos() + backoff.setupMs() * NANOS_PER_MS;
+                setupUntilNanos = lastAnswerNanos() + reconnects.setupMs() * NANOS_PER_MS;
                 watchUntil(setupUntilNanos);
                 new LoginSequence(login, address, this).begin();
             }
@@ -479,7 +479,7 @@ final class PipelinedChannel implements PeerChannel {
                             }
                         }
                     };
-            int timeoutMs = (int) backoff.setupMs();
+            int timeoutMs = (int) reconnects.setupMs();
             transmit(
                     new PendingRequest<>(api, _ -> request, timeoutMs, setupUntilNanos, onDone),
                     this,

@@ -1,7 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.IsrProposals;
@@ -34,7 +34,7 @@ public final class AlterPartitionSender implements IsrProposals {
     private final TaskQueue queue;
     private final Controller controller;
     private final Map<Place, Waiting> waiting = new LinkedHashMap<>();
-    private final GrowingPause pause = new GrowingPause(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private boolean asking;
     // Said once, not each time that it refuses.
     private boolean saidRefused;
@@ -126,7 +126,7 @@ public final class AlterPartitionSender implements IsrProposals {
         }
         saidRefused = failed;
         if (!failed) {
-            pause.onSuccess();
+            backoff.onSuccess();
         }
         for (AlterPartitionResponse.TopicData topic : response.topics()) {
             for (AlterPartitionResponse.PartitionData partition : topic.partitions()) {
@@ -148,7 +148,7 @@ public final class AlterPartitionSender implements IsrProposals {
                                 .anyMatch(
                                         each -> each.getValue().equals(waiting.get(each.getKey())));
         if (failed) {
-            queue.schedule(pause.onFailure(), this::askAgain);
+            queue.schedule(backoff.onFailure(), this::askAgain);
         } else if (refused) {
             queue.schedule(RETRY_MS, this::askAgain);
         } else {

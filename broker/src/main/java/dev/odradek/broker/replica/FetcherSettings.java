@@ -1,6 +1,6 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 
 /// How this broker fetches as a follower.
 ///
@@ -26,6 +26,6 @@ public record FetcherSettings(
 
     /// How long to pause after one more failure: longer each time.
     long pauseMs(int failuresBefore) {
-        return GrowingPause.afterMs(FIRST_PAUSE_MS, failuresBefore, backoffMsMax);
+        return ExponentialBackoff.delayMs(FIRST_PAUSE_MS, failuresBefore, backoffMsMax);
     }
 }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.request;
 
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -75,7 +75,7 @@ public final class TransactionVerifier {
                         firstSequences,
                         loop,
                         onVerified,
-                        new GrowingPause(
+                        new ExponentialBackoff(
                                 FIRST_PAUSE_MS,
                                 now.get(
                                         TransactionSettings
@@ -90,7 +90,7 @@ public final class TransactionVerifier {
         private final Map<Partition, Integer> firstSequences;
         private final TaskQueue loop;
         private final Consumer<Map<Partition, VerificationStart>> onVerified;
-        private final GrowingPause pause;
+        private final ExponentialBackoff backoff;
         private final long untilNanos;
 
         Verification(
@@ -98,13 +98,13 @@ public final class TransactionVerifier {
                 Map<Partition, Integer> firstSequences,
                 TaskQueue loop,
                 Consumer<Map<Partition, VerificationStart>> onVerified,
-                GrowingPause pause,
+                ExponentialBackoff backoff,
                 long untilNanos) {
             this.transaction = transaction;
             this.firstSequences = firstSequences;
             this.loop = loop;
             this.onVerified = onVerified;
-            this.pause = pause;
+            this.backoff = backoff;
             this.untilNanos = untilNanos;
         }
 
@@ -145,7 +145,7 @@ public final class TransactionVerifier {
             if (transaction.hasPartitionsAdded()
                     && errors.containsValue(ErrorCode.CONCURRENT_TRANSACTIONS)
                     && clock.nanoTime() - untilNanos < 0) {
-                loop.schedule(pause.onFailure(), this::begin);
+                loop.schedule(backoff.onFailure(), this::begin);
                 return;
             }
             starts.replaceAll((partition, start) -> {

@@ -2,6 +2,7 @@ package dev.odradek.groups.transaction;
 
 import dev.odradek.base.check.Invariant;
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
@@ -26,18 +27,12 @@ final class Endings {
         private final TransactionMetadata prepared;
         private final Set<TopicPartition> unmarked;
         private final Set<TopicPartition> refused = new LinkedHashSet<>();
-        private long nextPauseMs = RETRY_FIRST_MS;
+        private final ExponentialBackoff backoff =
+                new ExponentialBackoff(RETRY_FIRST_MS, RETRY_LAST_MS);
 
         private Ending(TransactionMetadata prepared) {
             this.prepared = prepared;
             this.unmarked = new LinkedHashSet<>(prepared.partitions());
-        }
-
-        /// How long to wait now, twice as long each time.
-        private long pauseMs() {
-            long pauseMs = nextPauseMs;
-            nextPauseMs = Math.min(2 * pauseMs, RETRY_LAST_MS);
-            return pauseMs;
         }
     }
 
@@ -134,7 +129,7 @@ final class Endings {
         if (ending.unmarked.isEmpty()) {
             complete(transactionalId, ending, result);
         } else if (!awaitsRetry && !ending.refused.isEmpty()) {
-            result.schedule(new EndingRetry(transactionalId), ending.pauseMs());
+            result.schedule(new EndingRetry(transactionalId), ending.backoff.onFailure());
         }
     }
 
@@ -164,7 +159,7 @@ final class Endings {
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
                 endings.put(transactionalId, ending);
-                next.schedule(new EndingRetry(transactionalId), ending.pauseMs());
+                next.schedule(new EndingRetry(transactionalId), ending.backoff.onFailure());
             }
         });
         awaiters.onEnded(transactionalId, result);

@@ -1,7 +1,7 @@
 package dev.odradek.log.compact;
 
 import dev.odradek.base.measure.Meter;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
@@ -288,7 +288,7 @@ public final class LogCleaner implements AutoCloseable {
     private void setAside(TopicPartition partition, Throwable cause) {
         UncleanableLog before = uncleanable.get(partition);
         int failures = before == null ? 1 : before.failures() + 1;
-        long waitMs = GrowingPause.afterMs(RETRY_MS_MIN, failures - 1, RETRY_MS_MAX);
+        long waitMs = ExponentialBackoff.delayMs(RETRY_MS_MIN, failures - 1, RETRY_MS_MAX);
         boolean expected =
                 cause instanceof UncleanableLogException
                         || cause instanceof CodecUnavailableException;

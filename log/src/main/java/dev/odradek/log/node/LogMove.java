@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogFailureException;
@@ -53,12 +54,14 @@ final class LogMove {
     private final PartitionLog original;
     private final PartitionLog future;
     private final LogMoves moves;
+    private final ExponentialBackoff awaitingAcceptance =
+            new ExponentialBackoff(2 * FOLLOW_MS, FOLLOW_MS_MAX);
     private volatile Stage stage = Stage.COPYING;
     private volatile boolean stopped;
     private boolean aligned;
     private int truncations;
     private LogConfig config;
-    private long followMs = FOLLOW_MS;
+
     private long saidAtMs = Long.MIN_VALUE;
 
     LogMove(PartitionLog original, PartitionLog future, LogMoves moves) {
@@ -116,10 +119,8 @@ final class LogMove {
                     moves.announce(this);
                     yield FOLLOW_MS;
                 }
-                case ANNOUNCED -> {
-                    followMs = Math.min(2 * followMs, FOLLOW_MS_MAX);
-                    yield Math.max(moves.pauseMs(copied.bytes()), followMs);
-                }
+                case ANNOUNCED ->
+                        Math.max(moves.pauseMs(copied.bytes()), awaitingAcceptance.onFailure());
                 case ACCEPTED -> moves.swap(this) ? NEVER : RETRY_MS;
             };
         } catch (LogFailureException e) {

@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.FailureLog;
-import dev.odradek.base.task.GrowingPause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.InvalidSettingException;
@@ -40,7 +40,7 @@ final class IssuerKeys implements VerificationKeyResolver {
     private final TaskQueue queue;
     private final Clock clock;
     private final long refreshMs;
-    private final GrowingPause pause;
+    private final ExponentialBackoff pause;
     private final AtomicLong nextLookNanos;
     private volatile Read last;
 
@@ -58,7 +58,7 @@ final class IssuerKeys implements VerificationKeyResolver {
             TaskQueue queue,
             Clock clock,
             long refreshMs,
-            GrowingPause pause) {
+            ExponentialBackoff pause) {
         this.source = source;
         this.queue = queue;
         this.clock = clock;

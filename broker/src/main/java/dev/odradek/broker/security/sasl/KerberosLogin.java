@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl;
 
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class KerberosLogin {
     private volatile Identity identity;
 
     // Owned by the queue.
-    private final GrowingPause pause = new GrowingPause(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private boolean isFailing;
 
     /// Gives keys and tickets.
@@ -136,7 +136,7 @@ final class KerberosLogin {
                         complaint == null ? "the new ticket ends no later" : complaint);
             }
             identity = renewed;
-            pause.onSuccess();
+            backoff.onSuccess();
             if (isFailing) {
                 isFailing = false;
                 log.info("The Kerberos ticket of {} is renewed again", principal());
@@ -152,7 +152,7 @@ final class KerberosLogin {
                         Instant.ofEpochMilli(oldEndMs),
                         e.getMessage());
             }
-            queue.schedule(pause.onFailure(), this::renew);
+            queue.schedule(backoff.onFailure(), this::renew);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -130,8 +130,8 @@ record OAuthSetup(
         return new OAuthClient(token, OAuthExtensions.of(entries, listener));
     }
 
-    private GrowingPause backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
-        return new GrowingPause(
+    private ExponentialBackoff backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
+        return new ExponentialBackoff(
                 Math.max(get(initialMs), 1), Math.max(get(maxMs), BACKOFF_MAX_MS_MIN));
     }
 

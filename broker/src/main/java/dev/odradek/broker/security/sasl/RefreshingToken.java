@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.FailureLog;
-import dev.odradek.base.task.GrowingPause;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -31,7 +31,7 @@ final class RefreshingToken {
     private volatile @Nullable Token token;
 
     // Guarded by this.
-    private final GrowingPause backoff;
+    private final ExponentialBackoff backoff;
     private @Nullable IOException failure;
     private @Nullable ScheduledTask next;
 
@@ -42,7 +42,7 @@ final class RefreshingToken {
     RefreshingToken(
             TokenSource source,
             RefreshSchedule schedule,
-            GrowingPause backoff,
+            ExponentialBackoff backoff,
             TaskQueue queue,
             Clock clock,
             RandomGenerator random) {

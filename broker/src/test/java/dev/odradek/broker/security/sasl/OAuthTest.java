@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.base.task.GrowingPause;
+import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.peer.PeerLogin.Step;
 import dev.odradek.broker.security.sasl.ServerExchange.Accepted;
@@ -132,7 +132,7 @@ class OAuthTest {
                         tasks.queue("issuer-keys", 10),
                         clock,
                         3_600_000,
-                        new GrowingPause(100, 10_000));
+                        new ExponentialBackoff(100, 10_000));
         return new OAuthServer(
                 new SignedTokenValidator(
                         keys, "https://issuer", List.of("kafka", "other"), 30, "sub", "scope"),
@@ -319,7 +319,7 @@ class OAuthTest {
                 new RefreshingToken(
                         source,
                         new RefreshSchedule(0.8, 0, 0, 0),
-                        new GrowingPause(100, 10_000),
+                        new ExponentialBackoff(100, 10_000),
                         tasks.queue("token", 1),
                         clock,
                         new Random(1));

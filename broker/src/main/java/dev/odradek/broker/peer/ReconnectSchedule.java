@@ -1,0 +1,44 @@
+package dev.odradek.broker.peer;
+
+import dev.odradek.base.retry.ExponentialBackoff;
+
+/// The time of the next connection attempt, and its time-out. The back-off counts from the failure,
+/// not from the next request, so callers whose time-outs are shorter than the delay still get their
+/// attempts.
+///
+/// Source: Kafka's `reconnect.backoff.ms` and `reconnect.backoff.max.ms` and their defaults.
+final class ReconnectSchedule {
+    private static final long BACKOFF_MS = 50;
+    private static final long BACKOFF_MS_MAX = 1000;
+
+    // The time-out grows too, so that a slow node gets more time.
+    private static final long SETUP_MS = 2000;
+    private static final long SETUP_MS_MAX = 10_000;
+
+    private final ExponentialBackoff backoff = new ExponentialBackoff(BACKOFF_MS, BACKOFF_MS_MAX);
+    private long nextAttemptMs;
+
+    /// @param nowMs monotonic time
+    void onFailure(long nowMs) {
+        nextAttemptMs = nowMs + backoff.onFailure();
+    }
+
+    void onSuccess() {
+        backoff.onSuccess();
+    }
+
+    /// Whether an attempt has failed since the last success.
+    boolean isFailing() {
+        return backoff.failures() > 0;
+    }
+
+    /// Time left until the next attempt is allowed; 0 if it is allowed now.
+    long remainingMs(long nowMs) {
+        return isFailing() ? Math.max(0, nextAttemptMs - nowMs) : 0;
+    }
+
+    /// Time that the next attempt may take until requests can be sent.
+    long setupMs() {
+        return ExponentialBackoff.delayMs(SETUP_MS, backoff.failures(), SETUP_MS_MAX);
+    }
+}
