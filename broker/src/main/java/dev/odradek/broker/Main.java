@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.OpenFileLimit;
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -48,7 +48,7 @@ public final class Main {
     }
 
     private static final Logger log = LoggerFactory.getLogger(Main.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
     private static final String VERSION = "0.1.0 (Apache Kafka 4.3.2)";
     private static final long CLOSE_MS_MAX = 30_000;
 
@@ -145,7 +145,7 @@ public final class Main {
                             + "; let this process have more threads (ulimit -u, or the limit of its"
                             + " service or container) or more memory (KAFKA_HEAP_OPTS)");
         } catch (RuntimeException | Error bug) {
-            fail("The start failed; this is a bug, please report it", bug);
+            fail("The start failed. " + BugLog.PLEASE_REPORT, bug);
         }
     }
 
@@ -258,7 +258,7 @@ public final class Main {
 
     /// A task threw what it should have answered for: a bug of ours, worth its stack trace.
     private static void onBug(String queue, Throwable failure) {
-        bugs.say("A task on " + queue + " failed; this is a bug, please report it", failure);
+        bugs.report("running a task on " + queue, failure);
     }
 
     /// Without its metadata the node can neither vote nor remember, and without a log directory it

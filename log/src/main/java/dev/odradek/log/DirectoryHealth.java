@@ -2,6 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.DiskActivity;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.checkpoint.PageCacheMark;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryHealth {
     private static final Logger log = LoggerFactory.getLogger(DirectoryHealth.class);
     private static final long RETRY_MS = 100;
-    private static final long SAY_AGAIN_MS = 60_000;
+    private static final long WARNING_INTERVAL_MS = 60_000;
     private static final int FREE_SHARE = 100;
 
     private final Clock clock;
@@ -44,7 +45,7 @@ public final class DirectoryHealth {
     private volatile boolean full;
     private volatile boolean lacksSpace;
     private final AtomicLong retryAtMs = new AtomicLong();
-    private long saidFullMs = -SAY_AGAIN_MS;
+    private final RateLimitedLog fullWarnings;
     private @Nullable Consumer<String> onFailure;
 
     /// @param path the log directory
@@ -55,6 +56,7 @@ public final class DirectoryHealth {
     /// @param marked where the next start finds what to think of the page cache
     DirectoryHealth(Clock clock, Disk disk, Path path, Path marked) {
         this.clock = clock;
+        this.fullWarnings = RateLimitedLog.perInterval(log, clock, 1, WARNING_INTERVAL_MS);
         this.disk = disk;
         this.path = path;
         this.marked = marked;
@@ -183,14 +185,10 @@ public final class DirectoryHealth {
         retryAtMs.set(nowMs + RETRY_MS);
         full = true;
         lacksSpace = true;
-        if (nowMs - saidFullMs >= SAY_AGAIN_MS) {
-            saidFullMs = nowMs;
-            log.warn(
-                    "Log directory {} is full: appends are refused until there is space, which is"
-                            + " noticed without a restart; reads go on ({})",
-                    path,
-                    what);
-        }
+        fullWarnings.warn(() ->
+                ("Log directory %s is full: appends are refused until there is space, which is"
+                                + " noticed without a restart; reads go on (%s)")
+                        .formatted(path, what));
     }
 
     /// Whether there was no room for something, and less than a hundredth of the file system has

@@ -1,7 +1,7 @@
 package dev.odradek.controller;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.controller.broker.BrokerSessions;
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the controller's queue")
 public final class Controller implements QuorumListener {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
-    private static final FailureLog bugs = new FailureLog(LOG);
+    private static final BugLog bugs = new BugLog(LOG);
 
     /// Records in one batch, and in one atomic change, at most.
     private static final int BATCH_RECORDS_MAX = 10_000;
@@ -235,7 +235,7 @@ public final class Controller implements QuorumListener {
         } catch (BatchTooLargeException e) {
             refuse.accept(ErrorCode.POLICY_VIOLATION);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say("a decision of the controller failed", e);
+            bugs.report("running a controller operation", e);
             refuse.accept(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
@@ -394,11 +394,7 @@ public final class Controller implements QuorumListener {
 
     /// One who cannot take his answer must not keep the others from theirs.
     private static void tell(Runnable answer) {
-        try {
-            answer.run();
-        } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say("an answer of the controller could not be given", e);
-        }
+        bugs.run("sending a controller response", answer);
     }
 
     private void claim(int epoch) {

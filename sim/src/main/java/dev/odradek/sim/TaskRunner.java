@@ -2,6 +2,7 @@ package dev.odradek.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskRunner {
     // Static monitors that simulations on other threads of the JVM hold as well.
     private static final List<String> SHARED_CLASSES =
-            List.of("dev.odradek.base.task.FailureLog", "dev.odradek.base.task.BurstLog");
+            List.of(RateLimitedLog.class.getPackageName() + ".");
     private static final List<String> SIMULATED_PACKAGES =
             List.of("dev.odradek.", "com.github.benmanes.caffeine.");
     private static final List<String> LOCK_PACKAGES =

@@ -1,6 +1,7 @@
 package dev.odradek.base.disk;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -129,7 +130,8 @@ public final class ColdReads implements AutoCloseable {
                                 failure = e;
                             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                                 // Whoever waits is told all the same.
-                                loaded.onLoaded(new IOException("a read failed by a bug", bug));
+                                loaded.onLoaded(
+                                        new IOException(BugLog.message("reading a file"), bug));
                                 throw bug;
                             }
                             loaded.onLoaded(failure);

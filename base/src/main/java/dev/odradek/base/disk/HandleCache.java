@@ -3,6 +3,7 @@ package dev.odradek.base.disk;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
+import dev.odradek.base.logging.RateLimitedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ public final class HandleCache implements AutoCloseable {
     private final ConcurrentHashMap<Path, Object> opening = new ConcurrentHashMap<>();
     private final List<FileCloser> closers = new CopyOnWriteArrayList<>();
     private final FileCloser closerOfOthers = new FileCloser(Path.of(""), Runnable::run);
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
     /// @param filesMax files kept open while nobody leases them; at least 1
     public HandleCache(Disk disk, int filesMax) {
@@ -148,12 +148,10 @@ public final class HandleCache implements AutoCloseable {
     }
 
     private void giveUpSome() {
-        if (!warned.getAndSet(true)) {
-            log.warn(
-                    "The process has run out of file descriptors and closes files that it would"
-                            + " have kept open: raise the limit of open files (ulimit -n, LimitNOFILE),"
-                            + " or lower odradek.open.files.max (said once)");
-        }
+        warnOnce.warn(
+                "The process has run out of file descriptors and closes files that it would"
+                        + " have kept open: raise the limit of open files (ulimit -n, LimitNOFILE),"
+                        + " or lower odradek.open.files.max (logged once)");
         int count = (int) (leases.estimatedSize() / SHARE_GIVEN_UP) + 1;
         leases.policy()
                 .eviction()

@@ -1,7 +1,7 @@
 package dev.odradek.base.disk;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.BlockingCall;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -26,8 +26,8 @@ public final class WriteLane {
     static final long STANDSTILL_MS = 1000;
     static final long BACKLOG_MS = 5000;
 
-    private static final FailureLog failures =
-            new FailureLog(LoggerFactory.getLogger(WriteLane.class));
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(WriteLane.class));
 
     private final Clock clock;
     private final Executor workers;
@@ -220,7 +220,7 @@ public final class WriteLane {
                 rejectIfQueued();
             } catch (OutOfMemoryError e) {
                 // Left in the queue, it would take the task of the next write, and so on.
-                failures.say(
+                failures.error(
                         "Failed to start a thread for a write to a log directory. Raise the limit"
                                 + " on processes (ulimit -u)",
                         e);

@@ -1,5 +1,7 @@
 package dev.odradek.base.task;
 
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -13,8 +15,8 @@ public final class LoopGuard {
     /// The start of the log message.
     public static final String LOG_PREFIX = "An event loop may block on the disk";
 
-    private static final FailureLog violations =
-            new FailureLog(LoggerFactory.getLogger(LoopGuard.class));
+    private static final RateLimitedLog violations =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(LoopGuard.class));
     private static final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
 
     private LoopGuard() {}
@@ -47,9 +49,10 @@ public final class LoopGuard {
                 new IllegalStateException(
                         Thread.currentThread().getName() + " " + action + " " + subject);
         first.compareAndSet(null, violation);
-        violations.say(
-                LOG_PREFIX + ": it " + action,
-                " " + subject + ". This is a bug in Odradek, please report it",
+        String summary = LOG_PREFIX + ": it " + action;
+        violations.error(
+                RateLimitedLog.failureKey(summary, violation),
+                () -> summary + " " + subject + ". " + BugLog.PLEASE_REPORT,
                 violation);
     }
 }

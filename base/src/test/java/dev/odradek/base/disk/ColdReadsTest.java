@@ -198,7 +198,7 @@ class ColdReadsTest {
 
         assertThatThrownBy(this::runAll).isInstanceOf(InternalError.class);
 
-        assertThat(done).hasSize(1).first().asString().contains("failed by a bug");
+        assertThat(done).hasSize(1).first().asString().contains("This is a bug");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// | `/health/storage` | 200 while no directory is stalled or offline, else 503 |
 /// | `/console/` | the console, on brokers that have started: [ConsolePages] |
 public final class Console implements HttpPages {
-    private static final FailureLog bugs = new FailureLog(LoggerFactory.getLogger(Console.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final Set<Part> USUAL =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
@@ -186,7 +186,7 @@ public final class Console implements HttpPages {
         } catch (Authorizer.NoAnswerException e) {
             reply.text(503, "Nobody can tell whether this is allowed: " + e.getMessage());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say("Metrics could not be told", e);
+            bugs.report("collecting metrics", e);
             reply.text(500, "Metrics could not be told; the log says why");
         }
     }

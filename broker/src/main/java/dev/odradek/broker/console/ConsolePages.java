@@ -1,6 +1,6 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
@@ -28,8 +28,7 @@ public final class ConsolePages {
     /// Requests that wait or are under way, of all visitors; a visitor who leaves does not end his.
     static final int REQUESTS_MAX = 100;
 
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(ConsolePages.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ConsolePages.class));
 
     /// Before anybody has said who he is.
     private static final int LOGIN_BYTES_MAX = 4 * 1024;
@@ -90,7 +89,7 @@ public final class ConsolePages {
                                     reply.send(answer.status(), answer.headers(), answer.content());
                                 })
                                 .exceptionally(failure -> {
-                                    bugs.say("An answer of the console could not be sent", failure);
+                                    bugs.report("sending a console response", failure);
                                     return null;
                                 });
             });
@@ -174,7 +173,7 @@ public final class ConsolePages {
             case Authorizer.NoAnswerException e ->
                     HttpAnswer.of(Rights.unknown(String.valueOf(e.getMessage())));
             default -> {
-                bugs.say("A request of the console failed", failure);
+                bugs.report("handling a console request", failure);
                 yield HttpAnswer.failure();
             }
         };

@@ -1,8 +1,8 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.BurstLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -72,7 +72,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     // The threads of each directory, in the order of first use. Guarded by the monitor of threads.
     private final List<ShardThreads> threads = new ArrayList<>();
     private final List<Path> directories = new ArrayList<>();
-    private final BurstLog news;
+    private final RateLimitedLog news;
     private final AtomicInteger partitionCount;
     private final AtomicBoolean topicSeen = new AtomicBoolean();
     private final ConcurrentHashMap<Integer, ShardDriver<S>> shards = new ConcurrentHashMap<>();
@@ -85,7 +85,11 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         meters = new CoordinatorMeters(clock);
         this.tasks = tasks;
         threads.add(new ShardThreads(plan, 0, tasks, meters));
-        news = new BurstLog(LOG, threads.getFirst().queue(0), "members were lost by their groups");
+        news =
+                RateLimitedLog.forBursts(
+                        LOG,
+                        threads.getFirst().queue(0)::schedule,
+                        "members were lost by their groups");
     }
 
     public CoordinatorType type() {

@@ -1,6 +1,6 @@
 package dev.odradek.broker.coordinator;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Source: Kafka 4.3.1 KafkaApis.handleStreamsGroupHeartbeat, DefaultAutoTopicCreationManager.
 public final class InternalTopicCreation implements InternalTopics {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicCreation.class);
-    private static final FailureLog bugs = new FailureLog(LOG);
+    private static final BugLog bugs = new BugLog(LOG);
     private static final int FAILURES_MAX = 1000;
     private static final int NAMED_MAX = 3;
 
@@ -99,7 +99,7 @@ public final class InternalTopicCreation implements InternalTopics {
             }
             return failuresOf(topics);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say("the internal topics of a streams group could not be created", e);
+            bugs.report("creating the internal topics of a streams group", e);
             return "";
         }
     }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.disk.WriteLane;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.CommitWaiter;
@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Writes the ends of transactions into partitions that this broker leads. Those of groups are
 /// written by their shards, which learn by them what is committed.
 public final class MarkerAppender {
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(MarkerAppender.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(MarkerAppender.class));
 
     private final PartitionLookup lookup;
     private final CoordinatorRuntime<?> groups;
@@ -126,8 +125,8 @@ public final class MarkerAppender {
                                 VerificationGuard.NONE,
                                 end.transactionVersion());
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                bugs.say(
-                        "A bug in Odradek kept a marker out of ",
+                bugs.report(
+                        "appending a transaction marker to ",
                         partition.topicPartition().toString(),
                         bug);
             }

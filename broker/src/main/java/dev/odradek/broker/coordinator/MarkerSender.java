@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.PeerChannel;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("any thread")
 public final class MarkerSender {
     private static final Logger log = LoggerFactory.getLogger(MarkerSender.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     /// While so many requests to a broker are under way, markers gather for the next one.
     private static final int UNDER_WAY_MAX = 4;
@@ -142,7 +142,7 @@ public final class MarkerSender {
                         loop, end, partition, error -> onAnswer.accept(Map.of(partition, error)));
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 // Without an answer nobody would try again, and the transaction never end.
-                bugs.say("A bug in Odradek kept a marker out of ", partition.toString(), bug);
+                bugs.report("appending a transaction marker to ", partition.toString(), bug);
                 onAnswer.accept(Map.of(partition, ErrorCode.UNKNOWN_SERVER_ERROR));
             }
         }

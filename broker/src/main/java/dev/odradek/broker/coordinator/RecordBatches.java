@@ -1,5 +1,6 @@
 package dev.odradek.broker.coordinator;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.groups.shard.BatchLimit;
@@ -12,7 +13,6 @@ import dev.odradek.wire.record.ValidationRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,13 +35,13 @@ final class RecordBatches implements BatchLimit {
     private static final int COORDINATOR_SEQUENCE = 0;
 
     /// Clients retry a rejected write at once, so the error is logged only this often per shard.
-    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REPORT_INTERVAL_MS = 30_000;
 
     private final String topic;
     private final CoordinatorLog log;
     private final Codec coordinatorCodec;
     private final Clock clock;
-    private long nextReportNanos;
+    private final RateLimitedLog oversized;
 
     /// @param coordinatorCodec applies unless the topic has a `compression.type` of its own
     RecordBatches(String topic, CoordinatorLog log, Codec coordinatorCodec, Clock clock) {
@@ -49,7 +49,7 @@ final class RecordBatches implements BatchLimit {
         this.log = log;
         this.coordinatorCodec = coordinatorCodec;
         this.clock = clock;
-        nextReportNanos = clock.nanoTime();
+        this.oversized = RateLimitedLog.perInterval(LOG, clock, 1, REPORT_INTERVAL_MS);
     }
 
     @Override
@@ -69,7 +69,7 @@ final class RecordBatches implements BatchLimit {
         boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(bytesMax);
         long sizeBytes = isReadable ? build(records, null).readableBytes() : estimatedBytes;
         if (sizeBytes > bytesMax) {
-            report(firstKey, records.size(), sizeBytes, bytesMax);
+            oversized.error(() -> tooLarge(firstKey, records.size(), sizeBytes, bytesMax));
         }
         return sizeBytes <= bytesMax;
     }
@@ -132,23 +132,18 @@ final class RecordBatches implements BatchLimit {
         return bytes;
     }
 
-    private void report(Message firstKey, int recordCount, long sizeBytes, int bytesMax) {
-        long nowNanos = clock.nanoTime();
-        if (nowNanos - nextReportNanos < 0) {
-            return;
-        }
-        nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
-        LOG.error(
-                "Cannot write to {}-{}: a batch of {} bytes with {} record(s), starting with {}, is"
-                        + " too large. The limit is {} bytes. Clients get UNKNOWN_SERVER_ERROR."
-                        + " Increase max.message.bytes of the topic {}, and segment.bytes if that is"
-                        + " smaller, or set its compression.type. No restart is needed",
-                topic,
-                log.partition(),
-                sizeBytes,
-                recordCount,
-                LogText.line(firstKey.toString()),
-                bytesMax,
-                topic);
+    private String tooLarge(Message firstKey, int recordCount, long sizeBytes, int bytesMax) {
+        return ("Cannot write to %s-%s: a batch of %s bytes with %s record(s), starting with %s, is"
+                        + " too large. The limit is %s bytes. Clients get UNKNOWN_SERVER_ERROR."
+                        + " Increase max.message.bytes of the topic %s, and segment.bytes if that is"
+                        + " smaller, or set its compression.type. No restart is needed")
+                .formatted(
+                        topic,
+                        log.partition(),
+                        sizeBytes,
+                        recordCount,
+                        LogText.line(firstKey.toString()),
+                        bytesMax,
+                        topic);
     }
 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.CommitTimer;
-import dev.odradek.base.task.BurstLog;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("coordinator queue")
 final class ShardDriver<S extends CoordinatorShard> {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDriver.class);
-    private static final FailureLog bugs = new FailureLog(LOG);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(LOG);
+    private static final BugLog bugs = new BugLog(LOG);
 
     /// As much is written at once even when more decisions wait.
     private static final int PENDING_BYTES_MAX = 512 * 1024;
@@ -63,7 +64,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final RecordBatches batches;
     private final Runnable onBroken;
     private final Runnable onWritten;
-    private final BurstLog news;
+    private final RateLimitedLog news;
 
     private final Set<ResponseFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -90,7 +91,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             CoordinatorMeters meters,
             Runnable onBroken,
             Runnable onWritten,
-            BurstLog news) {
+            RateLimitedLog news) {
         this.plan = plan;
         this.log = log;
         this.queue = queue;
@@ -265,7 +266,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             long tookMs = (clock.nanoTime() - startNanos) / 1_000_000;
             enqueue(() -> loaded(loaded, tookMs));
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say(plan.name() + " partition=" + log.partition() + " could not be loaded", e);
+            failures.error(name() + " could not be loaded", e);
             enqueue(this::loadFailed);
         }
     }
@@ -312,8 +313,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                 try {
                     decision.run();
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                    bugs.say(
-                            plan.name() + " partition=" + log.partition() + " failed to decide", e);
+                    bugs.report("running an operation of " + name(), e);
                     future.fail(ErrorCode.UNKNOWN_SERVER_ERROR);
                 }
                 flushSoon();
@@ -325,10 +325,10 @@ final class ShardDriver<S extends CoordinatorShard> {
         if (state == ShardState.ACTIVE) {
             try {
                 for (String line : shard.onTimer(clock.wallMs(), key)) {
-                    news.say(() -> LogText.line(line));
+                    news.info(() -> LogText.line(line));
                 }
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                bugs.say(plan.name() + " partition=" + log.partition() + " failed on " + key, e);
+                bugs.report("running timer " + key + " of " + name(), e);
             }
             flushSoon();
         }
@@ -397,15 +397,15 @@ final class ShardDriver<S extends CoordinatorShard> {
                 try {
                     log.deleteBefore(offset);
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                    bugs.say(
-                            plan.name()
-                                    + " partition="
-                                    + log.partition()
-                                    + " cannot delete records",
-                            e);
+                    failures.error(name() + " cannot delete records", e);
                 }
             });
         }
+    }
+
+    /// Identifies the shard in the log.
+    private String name() {
+        return plan.name() + " partition=" + log.partition();
     }
 
     /// Runs an append; when it breaks off, nobody knows what of it is in the log.
@@ -413,7 +413,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         try {
             append.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say(plan.name() + " partition=" + log.partition() + " could not be written", e);
+            failures.error(name() + " could not be written", e);
             lastAppendError = ErrorCode.UNKNOWN_SERVER_ERROR;
             if (shard.isPending()) {
                 shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR);

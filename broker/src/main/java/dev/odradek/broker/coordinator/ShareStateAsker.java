@@ -1,9 +1,9 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.BurstLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Located;
@@ -52,13 +52,15 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
 
     private final ShareStateApi<Q, R, P, A> api;
     private final ShareStateRoutes routes;
-    private final BurstLog unanswered;
+    private final RateLimitedLog unanswered;
     private final Map<Endpoint, Outbox> outboxes = new ConcurrentHashMap<>();
 
     ShareStateAsker(ShareStateApi<Q, R, P, A> api, ShareStateRoutes routes) {
         this.api = api;
         this.routes = routes;
-        unanswered = new BurstLog(log, routes.timers(), "share partitions got no answer");
+        unanswered =
+                RateLimitedLog.forBursts(
+                        log, routes.timers()::schedule, "share partitions got no answer");
     }
 
     /// @param then gets the answers in the order of the request; called once, by any thread
@@ -150,7 +152,7 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
                 routes.timers().schedule(pauseMs, () -> send(List.of(this)));
                 return;
             }
-            unanswered.say(() ->
+            unanswered.info(() ->
                     LogText.line(
                             "No share coordinator answered %s of %s within %d ms: %s"
                                     .formatted(api.api(), key, tookMs, error)));

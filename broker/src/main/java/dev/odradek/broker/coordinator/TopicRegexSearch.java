@@ -1,6 +1,6 @@
 package dev.odradek.broker.coordinator;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.LogText;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// an authorizer may take its time.
 final class TopicRegexSearch implements RegexResolver {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRegexSearch.class);
-    private static final FailureLog bugs = new FailureLog(LOG);
+    private static final BugLog bugs = new BugLog(LOG);
 
     /// Bounds the memory of one search. Whether the result fits into a batch is checked when it is
     /// written.
@@ -75,7 +75,7 @@ final class TopicRegexSearch implements RegexResolver {
             }
             return new Resolved(view.version(), found);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            bugs.say("the topics of regular expressions could not be looked for", e);
+            bugs.report("matching topics against regular expressions", e);
             return null;
         }
     }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.dispatch;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.MalformedMessageException;
@@ -14,13 +15,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads a request's header, finds its handler, and starts it. Called on every event loop; does not
 /// change once it has its handlers.
 public final class RequestDispatcher {
-    private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(RequestDispatcher.class));
     private static final short UNSUPPORTED_VERSION_BODY = 0;
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
 
@@ -132,8 +132,7 @@ public final class RequestDispatcher {
         } catch (OutOfMemoryError e) {
             slot.close(CloseReason.MEMORY, route.key() + ": " + e.getMessage());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error(
-                    "Reading {} v{} from {} failed: a bug", route.key(), version, connection, bug);
+            bugs.report("reading " + route.key() + " v" + version, " from " + connection, bug);
             slot.close(CloseReason.BUG, "a " + route.key() + " request could not be handled");
         }
     }

@@ -1,5 +1,7 @@
 package dev.odradek.broker.dispatch;
 
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.MalformedMessageException;
@@ -26,6 +28,8 @@ final class Route<Q extends Message, R extends Message> {
     private final @Nullable LargeResponses largeResponses;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
+    private final BugLog bugs =
+            new BugLog(RateLimitedLog.sampled(log, LOGGED_FAILURES, LOGGED_EVERY));
 
     Route(
             RequestHandler<Q, R> handler,
@@ -109,17 +113,14 @@ final class Route<Q extends Message, R extends Message> {
 
     void logBug(Throwable bug, RequestContext context) {
         failures.increment();
-        long count = failures.sum();
-        if (count <= LOGGED_FAILURES || count % LOGGED_EVERY == 0) {
-            log.error(
-                    "Handling {} v{} from {} (client {}) failed: a bug in Odradek, {} times so far",
-                    key(),
-                    context.apiVersion(),
-                    context.connection(),
-                    LogText.quoted(context.clientId()),
-                    count,
-                    bug);
-        }
+        bugs.report(
+                "handling " + key() + " v" + context.apiVersion(),
+                " from "
+                        + context.connection()
+                        + " (client "
+                        + LogText.quoted(context.clientId())
+                        + ")",
+                bug);
     }
 
     private void onBug(

@@ -1,15 +1,15 @@
 package dev.odradek.broker.dispatch;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.wire.codec.Message;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Answers on a worker what would keep an event loop waiting. Whatever happens there, the client is
 /// answered.
 public final class WorkerAnswer {
-    private static final Logger log = LoggerFactory.getLogger(WorkerAnswer.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(WorkerAnswer.class));
 
     private WorkerAnswer() {}
 
@@ -39,11 +39,9 @@ public final class WorkerAnswer {
             Q request,
             Reply<R> reply,
             Throwable bug) {
-        log.error(
-                "Handling {} v{} from {} failed: a bug",
-                handler.api().key(),
-                context.apiVersion(),
-                context.connection(),
+        bugs.report(
+                "handling " + handler.api().key() + " v" + context.apiVersion(),
+                " from " + context.connection(),
                 bug);
         R failure = handler.failure(request, context.apiVersion());
         if (failure == null) {

@@ -1,6 +1,7 @@
 package dev.odradek.broker.fetch;
 
 import dev.odradek.base.disk.NotResidentException;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Leadership;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// and takes a slice of the log. Errors are answers; nothing is thrown for what a client may cause.
 final class PartitionReader {
     private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
+    private static final BugLog bugs = new BugLog(log);
 
     private static final Path NOWHERE = Path.of("");
 
@@ -187,7 +189,7 @@ final class PartitionReader {
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             // The other partitions of the fetch are answered, and what was read of them is given
             // back.
-            log.error("Reading {} failed: a bug", partition.topicPartition(), bug);
+            bugs.report("reading " + partition.topicPartition(), bug);
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(wanted, ErrorCode.UNKNOWN_SERVER_ERROR);
         }

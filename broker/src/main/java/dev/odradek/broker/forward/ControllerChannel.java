@@ -1,5 +1,6 @@
 package dev.odradek.broker.forward;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -10,12 +11,11 @@ import dev.odradek.wire.codec.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The way to the active controller, wherever it is.
 public interface ControllerChannel {
-    Logger log = LoggerFactory.getLogger(ControllerChannel.class);
+    BugLog bugs = new BugLog(LoggerFactory.getLogger(ControllerChannel.class));
 
     /// Passes a request on; from any thread. `reply` gets exactly one response, on any thread.
     <Q extends Message, R extends Message> void send(
@@ -83,10 +83,7 @@ public interface ControllerChannel {
                                                 return response;
                                             })
                                     .exceptionally(bug -> {
-                                        log.error(
-                                                "The answer to {} could not be given: a bug",
-                                                api.key(),
-                                                bug);
+                                        bugs.report("sending the response to " + api.key(), bug);
                                         return response;
                                     });
                 };

@@ -1,5 +1,6 @@
 package dev.odradek.broker.forward;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
@@ -25,7 +26,6 @@ import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Answers what a client asked of a broker and the broker passes on: opens the envelope, and has
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: KIP-590; Kafka 4.3.1 ControllerApis, EnvelopeUtils, RequestChannel.
 public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, EnvelopeResponse> {
-    private static final Logger log = LoggerFactory.getLogger(EnvelopeHandler.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(EnvelopeHandler.class));
 
     private final RequestDispatcher dispatcher;
     private final Function<String, @Nullable NamedClients> named;
@@ -151,7 +151,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
             try {
                 payload = answer.payload();
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                log.error("A forwarded answer could not be written: a bug in Odradek", bug);
+                bugs.report("serializing the response to a forwarded request", bug);
                 refuse(reply, ErrorCode.UNKNOWN_SERVER_ERROR);
                 return;
             }

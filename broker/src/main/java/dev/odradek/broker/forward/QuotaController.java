@@ -1,5 +1,6 @@
 package dev.odradek.broker.forward;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.security.quota.ClientQuotas;
 import dev.odradek.controller.spi.ControllerContext;
@@ -9,14 +10,13 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Has the controller of this process change topics for a client only when a class of the user's
 /// has said how much the client may change. The controller's own thread cannot wait for that.
 public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         implements ControllerChannel {
-    private static final Logger log = LoggerFactory.getLogger(QuotaController.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(QuotaController.class));
     private static final Set<ApiKey> LIMITED =
             Set.of(ApiKey.CREATE_TOPICS, ApiKey.CREATE_PARTITIONS, ApiKey.DELETE_TOPICS);
 
@@ -36,10 +36,11 @@ public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         quotas.whenKnown(
                 origin,
                 () -> {
-                    try {
-                        controller.forward(api, origin, request, reply);
-                    } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                        log.error("Passing on {} to the controller failed: a bug", api.key(), bug);
+                    boolean isForwarded =
+                            bugs.run(
+                                    () -> "forwarding " + api.key() + " to the controller",
+                                    () -> controller.forward(api, origin, request, reply));
+                    if (!isForwarded) {
                         reply.accept(
                                 api.errorReply(
                                         request,

@@ -1,6 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
@@ -90,7 +91,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private final ExponentialBackoff refused;
     private boolean ready;
     private boolean wantsFence;
-    private boolean saidDuplicate;
+    private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private long heartbeats;
     private ErrorCode lastHeartbeatError = ErrorCode.NONE;
     private final Set<Uuid> offlineDirectories = new LinkedHashSet<>();
@@ -250,12 +251,12 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                             RegistrationRefusedException.of(request, error));
             case UNSUPPORTED_VERSION -> explainFeatures(request);
             default -> {
-                if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION && !saidDuplicate) {
-                    saidDuplicate = true;
-                    log.warn(
-                            "Broker id {} is registered by another process that is, or was a moment ago, alive;"
-                                    + " trying again until its session ends",
-                            brokerId);
+                if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
+                    warnOnce.warn(
+                            "Broker id "
+                                    + brokerId
+                                    + " is registered by another process that is, or was a moment ago,"
+                                    + " alive; trying again until its session ends");
                 }
                 queue.schedule(unregistered.onFailure(), this::tryRegister);
             }

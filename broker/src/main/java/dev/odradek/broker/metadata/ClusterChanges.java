@@ -1,7 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.BurstLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.LoggableValue;
 import dev.odradek.broker.dispatch.LogNames;
@@ -32,10 +32,10 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
     private static final int NAMES_MAX = 5;
 
     private final int nodeId;
-    private final BurstLog topics;
-    private final BurstLog settings;
-    private final BurstLog leaders;
-    private final BurstLog inSync;
+    private final RateLimitedLog topics;
+    private final RateLimitedLog settings;
+    private final RateLimitedLog leaders;
+    private final RateLimitedLog inSync;
     private boolean isStarted;
 
     /// @param queue for sums of what comes in thousands
@@ -50,10 +50,12 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
     /// @param states hears of leaders
     ClusterChanges(int nodeId, TaskQueue queue, Logger log, Logger states) {
         this.nodeId = nodeId;
-        this.topics = new BurstLog(log, queue, "topics were created, deleted or grew");
-        this.settings = new BurstLog(log, queue, "changes of settings");
-        this.leaders = new BurstLog(states, queue, "changes of leaders");
-        this.inSync = new BurstLog(log, queue, "changes of in-sync replicas");
+        this.topics =
+                RateLimitedLog.forBursts(
+                        log, queue::schedule, "topics were created, deleted or grew");
+        this.settings = RateLimitedLog.forBursts(log, queue::schedule, "changes of settings");
+        this.leaders = RateLimitedLog.forBursts(states, queue::schedule, "changes of leaders");
+        this.inSync = RateLimitedLog.forBursts(log, queue::schedule, "changes of in-sync replicas");
     }
 
     @Override
@@ -64,7 +66,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         }
         delta.topics()
                 .deleted()
-                .forEach(gone -> topics.say(() -> "Topic " + gone.name() + " is deleted"));
+                .forEach(gone -> topics.info(() -> "Topic " + gone.name() + " is deleted"));
         delta.topics().changed().forEach(change -> onTopic(change, image));
         onPartitions(delta.topics().changed());
         for (ConfigResource resource : delta.configs().keySet()) {
@@ -90,7 +92,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         int count = change.after().partitions().size();
         TopicImage before = change.before();
         if (before == null) {
-            topics.say(() ->
+            topics.info(() ->
                     LogText.line(
                             "Topic "
                                     + name
@@ -99,7 +101,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
                                     + " partitions and settings "
                                     + image.configs().ofTopic(name)));
         } else if (count != before.partitions().size()) {
-            topics.say(() ->
+            topics.info(() ->
                     "Topic "
                             + name
                             + " has "
@@ -140,8 +142,8 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
                         }
                     });
         }
-        led.forEach((what, names) -> leaders.say(() -> some(names) + ": " + what));
-        replicated.forEach((what, names) -> inSync.say(() -> some(names) + ": " + what));
+        led.forEach((what, names) -> leaders.info(() -> some(names) + ": " + what));
+        replicated.forEach((what, names) -> inSync.info(() -> some(names) + ": " + what));
     }
 
     private static String leader(PartitionRegistration was, PartitionRegistration now) {
@@ -181,7 +183,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
             }
         }
         if (!changed.isEmpty()) {
-            settings.say(
+            settings.info(
                     () -> LogText.line("Settings of " + text(resource) + " changed: " + changed));
         }
     }

@@ -1,6 +1,7 @@
 package dev.odradek.broker.metadata;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.metadata.ClusterImage;
@@ -8,8 +9,6 @@ import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ImageDelta;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -19,11 +18,11 @@ import org.slf4j.LoggerFactory;
 /// for this one at run time. Everybody reads; the metadata queue changes.
 public final class LiveConfig implements MetadataPublisher.Subscriber {
     private static final Logger log = LoggerFactory.getLogger(LiveConfig.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     private final ConfigResource own;
     private final List<Consumer<BrokerConfig>> listeners = new CopyOnWriteArrayList<>();
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private volatile BrokerConfig current;
 
     public LiveConfig(BrokerConfig fromFile) {
@@ -46,9 +45,7 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         TopicConfig config = TopicConfig.of(current, image.configs().ofTopic(topic));
         for (String problem : config.problems()) {
             // Many topics may have the same of an older release.
-            if (told.add(problem)) {
-                log.warn("Topic {}, and maybe others: {}", topic, problem);
-            }
+            warnOnce.warn(problem, () -> "Topic " + topic + ", and maybe others: " + problem);
         }
         return config;
     }
@@ -63,22 +60,12 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         Map<String, String> forThis = image.configs().of(own);
         BrokerConfig next = current.withDynamic(forAll, forThis);
         for (String warning : next.runTimeWarnings()) {
-            if (told.add(warning)) {
-                log.warn("Settings of brokers that were changed at run time: {}", warning);
-            }
+            warnOnce.warn("Settings of brokers that were changed at run time: " + warning);
         }
         current = next;
         for (Consumer<BrokerConfig> listener : listeners) {
-            tell(listener, next);
-        }
-    }
-
-    /// One part that cannot change keeps the others from nothing.
-    private static void tell(Consumer<BrokerConfig> listener, BrokerConfig next) {
-        try {
-            listener.accept(next);
-        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("Settings changed at run time were not taken everywhere", bug);
+            // A failing listener must not keep the change from the others.
+            bugs.run("applying a dynamic configuration change", () -> listener.accept(next));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.metadata.ClusterImage;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the metadata queue; the loader belongs to the queue of the quorum")
 public final class MetadataPublisher implements QuorumListener {
     private static final Logger log = LoggerFactory.getLogger(MetadataPublisher.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     private final TaskQueue queue;
     private final MetadataCache view;
@@ -164,12 +164,8 @@ public final class MetadataPublisher implements QuorumListener {
     public void onLeaderChange(LeaderAndEpoch leader) {
         releaseWhenCaughtUp();
         for (Consumer<LeaderAndEpoch> listener : leaderListeners) {
-            try {
-                listener.accept(leader);
-            } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                // Else the log would count as one that cannot be followed, which ends the node.
-                bugs.say("A change of the quorum's leader was not taken everywhere", bug);
-            }
+            // An exception here would stop the node, like an unreadable metadata log.
+            bugs.run("applying a change of the quorum leader", () -> listener.accept(leader));
         }
     }
 
@@ -200,11 +196,9 @@ public final class MetadataPublisher implements QuorumListener {
                 // The others must hear of it, and the image be seen: whoever waits for it would
                 // wait for ever, and the next image builds on this one.
                 failures.incrementAndGet();
-                bugs.say(
-                        subscriber.getClass().getSimpleName() + " failed to apply the metadata",
-                        " up to offset "
-                                + image.provenance().offset()
-                                + "; this is a bug, please report it",
+                bugs.report(
+                        "applying metadata in " + subscriber.getClass().getSimpleName(),
+                        " up to offset " + image.provenance().offset(),
                         bug);
             }
         }

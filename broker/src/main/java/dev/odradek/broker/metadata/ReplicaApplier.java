@@ -2,6 +2,7 @@ package dev.odradek.broker.metadata;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the metadata queue")
 public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private static final Logger log = LoggerFactory.getLogger(ReplicaApplier.class);
+    private static final BugLog bugs = new BugLog(log);
 
     private final ReplicaContext context;
     private final Replicator replicator;
@@ -308,7 +310,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                 letOthersServe(id, replica);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error("Partition {} cannot be served; this is a bug, please report it", id, bug);
+            bugs.report("applying metadata to partition " + id, bug);
             drop(id);
         }
     }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.metadata;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.LogSettings;
 import dev.odradek.broker.config.NodeSettings;
@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// internal ones. Each is asked of the controller once, until that has answered. Also finds the
 /// coordinators, which live on internal topics.
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
-    private static final FailureLog refusals =
-            new FailureLog(LoggerFactory.getLogger(TopicCreation.class));
+    private static final RateLimitedLog refusals =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(TopicCreation.class));
 
     /// A number of partitions or replicas that the controller's own settings decide.
     private static final int BY_CONTROLLER = -1;

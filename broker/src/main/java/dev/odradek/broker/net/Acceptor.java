@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
@@ -21,7 +22,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private final ConnectionAdmission admission;
     private final ConnectionTable connections;
     private final CloseLog closeLog;
-    private final QuietLog<ReadGate.Hold> failures;
+    private final RateLimitedLog failures;
     private final Runnable onEnded;
     private final ReadGate gate;
     private final Channel server;
@@ -52,7 +53,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         this.admission = admission;
         this.connections = connections;
         this.closeLog = closeLog;
-        this.failures = new QuietLog<>(log, clock, ReadGate.Hold.class);
+        this.failures = ConnectionLogs.limited(log, clock);
         this.onEnded = onEnded;
         this.gate = new ReadGate(server, clock, _ -> {});
     }
@@ -170,8 +171,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        failures.warn(
-                ReadGate.Hold.FAILED,
+        failures.warn(() ->
                 "Listener "
                         + listener.name()
                         + " cannot accept connections for now ("

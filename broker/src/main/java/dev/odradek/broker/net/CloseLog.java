@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.LogText;
@@ -9,12 +10,11 @@ import org.slf4j.LoggerFactory;
 
 /// Counts the connections that the node closed, by reason, and logs some. Any thread.
 final class CloseLog {
-    private final QuietLog<CloseReason> log;
+    private final RateLimitedLog log;
     private final LongAdder[] counts = new LongAdder[CloseReason.values().length];
 
     CloseLog(Clock clock) {
-        this.log =
-                new QuietLog<>(LoggerFactory.getLogger(CloseLog.class), clock, CloseReason.class);
+        this.log = ConnectionLogs.limited(LoggerFactory.getLogger(CloseLog.class), clock);
         Arrays.setAll(counts, _ -> new LongAdder());
     }
 
@@ -40,12 +40,13 @@ final class CloseLog {
                     BUG ->
                     log.warn(
                             reason,
-                            "Closing connection "
-                                    + connection
-                                    + " on listener "
-                                    + listener
-                                    + ": "
-                                    + LogText.line(detail));
+                            () ->
+                                    "Closing connection "
+                                            + connection
+                                            + " on listener "
+                                            + listener
+                                            + ": "
+                                            + LogText.line(detail));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.BlockingCall;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.LoopThread;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
 /// A substitute can be replaced in the same way. It returns the loop as soon as the home thread is
 /// back, because netty ends a loop on the thread that started it.
 final class DetachingLoop extends SingleThreadIoEventLoop {
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(DetachingLoop.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(DetachingLoop.class));
 
     /// How long tasks may run before the sockets are read again; netty's default.
     private static final long TASKS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -207,10 +206,6 @@ final class DetachingLoop extends SingleThreadIoEventLoop {
     }
 
     private static void guarded(Runnable step) {
-        try {
-            step.run();
-        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("A call of an event loop failed: a bug in Odradek", bug);
-        }
+        bugs.run("running a detached call of an event loop", step);
     }
 }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.BlockingCall;
-import dev.odradek.base.task.FailureLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +17,8 @@ final class LoopWatchdog implements AutoCloseable {
     /// A blocked call holds its loop for one to two periods.
     static final long PERIOD_MS = 20;
 
-    private static final FailureLog failures =
-            new FailureLog(LoggerFactory.getLogger(LoopWatchdog.class));
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(LoopWatchdog.class));
 
     private final List<Watched> loops = new CopyOnWriteArrayList<>();
     private volatile boolean hasSeenCall;
@@ -101,7 +101,7 @@ final class LoopWatchdog implements AutoCloseable {
         try {
             loop.replaceThread(call);
         } catch (OutOfMemoryError e) {
-            failures.say(
+            failures.error(
                     "Failed to start a thread for an event loop that is blocked in a write; its"
                             + " clients wait. Raise the limit on processes (ulimit -u)",
                     e);

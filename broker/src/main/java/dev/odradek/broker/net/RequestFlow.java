@@ -2,6 +2,7 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.Authenticator;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the connection's event loop")
 final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSink {
     private static final Logger log = LoggerFactory.getLogger(RequestFlow.class);
+    private static final BugLog bugs = new BugLog(log);
 
     /// Requests of one connection that may wait for their answers.
     static final int OUTSTANDING_MAX = 100;
@@ -457,7 +459,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         } else if (cause instanceof OutOfMemoryError) {
             close(CloseReason.MEMORY, "no memory for a request: " + cause.getMessage());
         } else {
-            log.error("Connection {} failed: a bug in Odradek", connection, cause);
+            bugs.report("serving connection ", connection.toString(), cause);
             close(CloseReason.BUG, cause.toString());
         }
     }
@@ -530,7 +532,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         if (cause instanceof OutOfMemoryError) {
             close(CloseReason.MEMORY, "no memory for an answer: " + cause.getMessage());
         } else {
-            log.error("An answer to {} could not be written: a bug in Odradek", connection, cause);
+            bugs.report("writing a response to ", connection.toString(), cause);
             close(CloseReason.BUG, "an answer could not be written");
         }
     }

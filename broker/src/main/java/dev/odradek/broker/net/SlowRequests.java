@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.LogNames;
 import dev.odradek.broker.dispatch.LogText;
@@ -16,11 +17,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: any.
 final class SlowRequests {
-    private final QuietLog<ApiKey> log;
+    private final RateLimitedLog log;
     private volatile long limitNanos;
 
     SlowRequests(Clock clock) {
-        log = new QuietLog<>(LoggerFactory.getLogger(LogNames.REQUESTS), clock, ApiKey.class);
+        log = ConnectionLogs.limited(LoggerFactory.getLogger(LogNames.REQUESTS), clock);
     }
 
     /// @param ms 0 to log none
@@ -58,17 +59,18 @@ final class SlowRequests {
                                 + " ms";
         log.warn(
                 key,
-                "Slow request: %s v%d of client %s (%s, connection %s, listener %s) took %d ms: %s%s"
-                        .formatted(
-                                key,
-                                context.apiVersion(),
-                                LogText.quoted(context.clientId()),
-                                LogText.line(context.principal().toString()),
-                                context.connection(),
-                                context.listener(),
-                                ms(nowNanos - done.receivedNanos()),
-                                String.join(", ", parts),
-                                quota));
+                () ->
+                        "Slow request: %s v%d of client %s (%s, connection %s, listener %s) took %d ms: %s%s"
+                                .formatted(
+                                        key,
+                                        context.apiVersion(),
+                                        LogText.quoted(context.clientId()),
+                                        LogText.line(context.principal().toString()),
+                                        context.connection(),
+                                        context.listener(),
+                                        ms(nowNanos - done.receivedNanos()),
+                                        String.join(", ", parts),
+                                        quota));
     }
 
     private static void add(List<String> parts, long nanos, String what) {

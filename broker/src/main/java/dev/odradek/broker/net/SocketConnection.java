@@ -1,6 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the connection's event loop")
 final class SocketConnection implements PeerConnection, FrameSink {
     private static final Logger log = LoggerFactory.getLogger(SocketConnection.class);
+    private static final BugLog bugs = new BugLog(log);
 
     /// No answer is longer. A buffer grows as bytes arrive, so that this bound costs nothing.
     private static final int FRAME_BYTES_MAX = 1024 * 1024 * 1024;
@@ -222,7 +224,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
             if (cause instanceof IOException) {
                 log.debug("The connection to {} failed: {}", address, cause.toString());
             } else {
-                log.error("The connection to {} failed: a bug in Odradek", address, cause);
+                bugs.report("communicating with " + address, cause);
             }
             endItself(PeerEvents.Ending.RESET);
         }

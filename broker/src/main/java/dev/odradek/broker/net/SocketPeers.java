@@ -1,12 +1,12 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.CloseReason;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
@@ -37,7 +37,7 @@ final class SocketPeers implements Peers, AutoCloseable {
     private final ChannelGroup channels =
             new DefaultChannelGroup("peers", ImmediateEventExecutor.INSTANCE, true);
 
-    private final QuietLog<CloseReason> handshakes;
+    private final RateLimitedLog handshakes;
 
     SocketPeers(EventLoops loops, ByteBufAllocator allocator, Clock clock) {
         this.loops = loops;
@@ -45,7 +45,7 @@ final class SocketPeers implements Peers, AutoCloseable {
         this.clock = clock;
         // Accepted connections fill the loops from the first, so outgoing ones begin with the last.
         this.queues = loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
-        this.handshakes = new QuietLog<>(log, clock, CloseReason.class);
+        this.handshakes = ConnectionLogs.limited(log, clock);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.dispatch.CloseReason;
 import io.netty.channel.Channel;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Another node, on the other side of TLS.
 ///
 /// @param log for failed handshakes
-record TlsServer(TlsEngines engines, PeerAddress address, QuietLog<CloseReason> log) {
+record TlsServer(TlsEngines engines, PeerAddress address, RateLimitedLog log) {
 
     /// Has everything that follows in the pipeline of a new connection go through TLS.
     void meet(Channel channel) {
@@ -34,11 +35,12 @@ record TlsServer(TlsEngines engines, PeerAddress address, QuietLog<CloseReason> 
             if (reason != CloseReason.LOST && !fallsBack) {
                 server.log.warn(
                         reason,
-                        "No connection to "
-                                + server.address
-                                + ": "
-                                + detail
-                                + "; the ssl.* settings of both nodes must fit");
+                        () ->
+                                "No connection to "
+                                        + server.address
+                                        + ": "
+                                        + detail
+                                        + "; the ssl.* settings of both nodes must fit");
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.partition;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.AppendOutcome;
@@ -16,8 +17,6 @@ import dev.odradek.wire.record.ValidationRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +39,7 @@ public final class BatchAppender {
 
     private final Histogram conversionBytes;
 
-    /// Codecs that do not work here, each said once.
-    private final Set<String> said = ConcurrentHashMap.newKeySet();
+    private final RateLimitedLog unavailableCodecs = RateLimitedLog.once(log);
 
     /// What became of a batch.
     public sealed interface Result {}
@@ -106,9 +104,7 @@ public final class BatchAppender {
             outcome = validators.get().validate(records, rules, startedMs);
         } catch (CodecUnavailableException e) {
             String line = String.valueOf(e.getMessage());
-            if (said.add(line)) {
-                log.error(line);
-            }
+            unavailableCodecs.error(line);
             return new Refused(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, line, List.of());
         }
         return switch (outcome) {

@@ -1,7 +1,7 @@
 package dev.odradek.broker.partition;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 /// offset first.
 @OwnedBy("the partition's lock")
 final class OffsetWaiters {
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(OffsetWaiters.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(OffsetWaiters.class));
 
     private final PriorityQueue<Entry> entries =
             new PriorityQueue<>(Comparator.comparingLong(Entry::endOffset));
@@ -61,7 +60,7 @@ final class OffsetWaiters {
             try {
                 waiter.onDecided(error);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                bugs.say("Whoever waited for a commit could not be told of it", bug);
+                bugs.report("running a commit callback", bug);
             }
         }
     }

@@ -1,11 +1,12 @@
 package dev.odradek.broker.peer;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the channel's loop")
 final class PipelinedChannel implements PeerChannel {
     private static final Logger log = LoggerFactory.getLogger(PipelinedChannel.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
     private static final long NANOS_PER_MS = 1_000_000;
 
     /// Kafka refuses logins that follow each other faster.
@@ -59,14 +60,14 @@ final class PipelinedChannel implements PeerChannel {
     private final ArrayDeque<PendingRequest<?, ?>> waiting = new ArrayDeque<>();
     private final ArrayDeque<PendingRequest<?, ?>> underWay = new ArrayDeque<>();
     private final ReconnectSchedule reconnects = new ReconnectSchedule();
-    private final FailureLog unsupported = new FailureLog(log);
+    private final RateLimitedLog unsupported = RateLimitedLog.forFailures(log);
     private @Nullable Link link;
     private @Nullable NodeApiVersions versions;
     private @Nullable ScheduledTask reconnect;
     private @Nullable ScheduledTask watch;
     private long watchNanos;
-    private boolean saidUnreachable;
-    private boolean saidRefused;
+    private boolean isUnreachable;
+    private boolean isRejected;
     private volatile boolean closed;
 
     /// @param login how each connection begins; null where the other side does not ask
@@ -180,9 +181,8 @@ final class PipelinedChannel implements PeerChannel {
             failUnsupported(pending, String.valueOf(e.getMessage()));
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say(
-                    "A %s v%d request to %s could not be written: a bug in Odradek"
-                            .formatted(pending.api(), version, address),
+            bugs.report(
+                    "writing a %s v%d request to %s".formatted(pending.api(), version, address),
                     bug);
             later(() -> pending.fail(false, "the request could not be written"));
             return;
@@ -223,9 +223,9 @@ final class PipelinedChannel implements PeerChannel {
     /// The connection is there, and so are its versions.
     private void onAgreed(Link open, NodeApiVersions agreed) {
         versions = agreed;
-        saidRefused = false;
-        if (saidUnreachable) {
-            saidUnreachable = false;
+        isRejected = false;
+        if (isUnreachable) {
+            isUnreachable = false;
             log.info("Node at {} is reached again", address);
         }
         for (var next = waiting.poll(); next != null; next = waiting.poll()) {
@@ -268,8 +268,8 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     private void goOn(String reason) {
-        if (reconnects.isFailing() && !saidUnreachable) {
-            saidUnreachable = true;
+        if (reconnects.isFailing() && !isUnreachable) {
+            isUnreachable = true;
             log.info("No way to ask another node: {}", reason);
         }
         if (!waiting.isEmpty()) {
@@ -510,9 +510,9 @@ final class PipelinedChannel implements PeerChannel {
         @Override
         public void onRefused(String reason) {
             String refusal = "%s refuses the login of this node: %s".formatted(address, reason);
-            if (!saidRefused) {
-                saidRefused = true;
-                saidUnreachable = true;
+            if (!isRejected) {
+                isRejected = true;
+                isUnreachable = true;
                 log.warn("No way to ask another node: {}", refusal);
             }
             breakOff(refusal);

@@ -36,8 +36,8 @@ public final class AlterPartitionSender implements IsrProposals {
     private final Map<Place, Waiting> waiting = new LinkedHashMap<>();
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private boolean asking;
-    // Said once, not each time that it refuses.
-    private boolean saidRefused;
+    // Only the first of consecutive rejections is logged.
+    private boolean isRejected;
 
     /// The way to the active controller.
     @FunctionalInterface
@@ -121,10 +121,10 @@ public final class AlterPartitionSender implements IsrProposals {
     private void onAnswer(Map<Place, Waiting> sent, AlterPartitionResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         boolean failed = error != ErrorCode.NONE;
-        if (failed && !saidRefused) {
+        if (failed && !isRejected) {
             log.warn("The controller changes no in-sync sets for now: {}", error);
         }
-        saidRefused = failed;
+        isRejected = failed;
         if (!failed) {
             backoff.onSuccess();
         }

@@ -2,7 +2,7 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.WriteLane;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.log.LogFailureException;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the loop of the fetcher's channel")
 final class PausedPartitions {
     private static final Logger log = LoggerFactory.getLogger(PausedPartitions.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     private final PeerChannel channel;
     private final TaskQueue loop;
@@ -117,7 +117,7 @@ final class PausedPartitions {
                 log.warn("{} cannot be followed: {}", partition, e.getMessage());
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say(partition + " cannot be followed; this is a bug, please report it", bug);
+            bugs.report("replicating " + partition, bug);
         }
         return false;
     }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaFetcher
         implements PausedPartitions.Fetcher, BusyDirectories.Fetcher, FetchedAppends.Fetcher {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFetcher.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
     private static final int THROTTLED_MS = 1_000;
     private static final int UNREGISTERED_MS = 20;
     private static final int UNDER_WAY_MAX = 2;
@@ -209,7 +209,7 @@ final class ReplicaFetcher
         try {
             onOutcome(outcome, request);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("An answer of broker " + leaderId + " could not be taken", bug);
+            bugs.report("processing a fetch response from broker " + leaderId, bug);
             onFailure(bug.toString());
         }
     }
@@ -297,7 +297,7 @@ final class ReplicaFetcher
 
     private void onFailure(FollowedPartition partition, Throwable failure) {
         if (!(failure instanceof LogFailureException)) {
-            bugs.say(partition + " cannot be followed; this is a bug, please report it", failure);
+            bugs.report("replicating " + partition, failure);
         } else if (partition.failures == 0) {
             log.warn("{} cannot be followed: {}", partition, failure.getMessage());
         }

@@ -1,5 +1,6 @@
 package dev.odradek.broker.request;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.HandlerBefore;
@@ -12,7 +13,6 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.AlterConfigsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Moves changes of broker settings off the event loop. Their validation reads key stores and
@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /// @param worker has one thread, so that these changes keep their order
 public record BrokerConfigChangeHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, WorkerPool worker) implements HandlerBefore<Q, R> {
-    private static final Logger log = LoggerFactory.getLogger(BrokerConfigChangeHandler.class);
+    private static final BugLog bugs =
+            new BugLog(LoggerFactory.getLogger(BrokerConfigChangeHandler.class));
 
     @Override
     public void handle(RequestContext context, Q request, Reply<R> reply) {
@@ -38,14 +39,8 @@ public record BrokerConfigChangeHandler<Q extends Message, R extends Message>(
     }
 
     private void handleOnWorker(RequestContext context, Q request, Reply<R> reply) {
-        try {
-            handler.handle(context, request, reply);
-        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error(
-                    "Handling {} from {} failed: a bug in Odradek",
-                    api().key(),
-                    context.connection(),
-                    bug);
+        if (!bugs.run(
+                () -> "handling " + api().key(), () -> handler.handle(context, request, reply))) {
             reply.send(
                     api().errorReply(
                                     request, context.apiVersion(), ErrorCode.UNKNOWN_SERVER_ERROR));

@@ -1,5 +1,6 @@
 package dev.odradek.broker.request;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -19,7 +20,6 @@ import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
 import dev.odradek.wire.message.DeleteRecordsResponse;
 import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsPartitionResult;
 import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsTopicResult;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// DeleteRecords: moves log start offsets up, and answers once no replica that is alive has the
@@ -29,7 +29,8 @@ public final class DeleteRecordsHandler
     /// Stands for the high watermark.
     private static final long ALL = -1;
 
-    private static final Logger log = LoggerFactory.getLogger(DeleteRecordsHandler.class);
+    private static final BugLog bugs =
+            new BugLog(LoggerFactory.getLogger(DeleteRecordsHandler.class));
 
     private final PartitionLookup lookup;
     private final DirectoryPools workers;
@@ -93,7 +94,7 @@ public final class DeleteRecordsHandler
         } catch (LogFailureException e) {
             result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error("Deleting records of {} failed: a bug", partition.topicPartition(), bug);
+            bugs.report("deleting records of " + partition.topicPartition(), bug);
             result.errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
         }
     }

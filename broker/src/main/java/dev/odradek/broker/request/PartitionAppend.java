@@ -1,7 +1,7 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.base.disk.WriteLane;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.BatchAppender;
@@ -26,8 +26,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     /// The time-out of an append that waits as long as its partition is led here.
     static final int NO_TIMEOUT = -1;
 
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(PartitionAppend.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(PartitionAppend.class));
 
     /// Not UNKNOWN_SERVER_ERROR; see [ProduceHandler#failure].
     private static final BatchAppender.Result UNKNOWN =
@@ -87,7 +86,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
                 result = append(partition, records);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("Appending a produced batch failed: a bug in Odradek", bug);
+            bugs.report("appending a produced batch", bug);
         }
     }
 

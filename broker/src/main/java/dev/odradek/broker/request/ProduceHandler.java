@@ -1,6 +1,6 @@
 package dev.odradek.broker.request;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -45,8 +45,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     static final ServedVersions ADVERTISED =
             ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
 
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(ProduceHandler.class));
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ProduceHandler.class));
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
     private static final Function<Partition, VerificationStart> NOT_TRANSACTIONAL = _ -> NOT_NEEDED;
     private static final short ACKS_ALL = -1;
@@ -122,7 +121,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         try {
             append(context, request, reply, ErrorCode.NONE, verified);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("A transactional produce request failed: a bug in Odradek", bug);
+            bugs.report("handling a transactional produce request", bug);
             reply.closeConnection("a transactional produce request failed");
         }
     }
@@ -298,7 +297,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                 noteRefusal(context, topic, data, partitionAnswer);
                 answer.appendEnded(nanos);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                bugs.say("A produce request failed: a bug in Odradek", bug);
+                bugs.report("handling a produce request", bug);
                 answer.abort();
             }
         }

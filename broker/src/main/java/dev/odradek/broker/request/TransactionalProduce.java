@@ -1,6 +1,6 @@
 package dev.odradek.broker.request;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.coordinator.ClientTransaction;
 import dev.odradek.broker.coordinator.TransactionSupport;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -46,8 +46,8 @@ final class TransactionalProduce {
                     new ProducerRefusal(
                             ErrorCode.NOT_ENOUGH_REPLICAS, "the transaction was not verified"));
 
-    private static final FailureLog bugs =
-            new FailureLog(LoggerFactory.getLogger(TransactionalProduce.class));
+    private static final BugLog bugs =
+            new BugLog(LoggerFactory.getLogger(TransactionalProduce.class));
 
     private final PartitionLookup lookup;
     private final TransactionVerifier verifier;
@@ -68,7 +68,7 @@ final class TransactionalProduce {
         try {
             begin(context, request, append);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("A transaction could not be verified: a bug in Odradek", bug);
+            bugs.report("verifying a transaction", bug);
             append.accept(_ -> FAILED);
         }
     }

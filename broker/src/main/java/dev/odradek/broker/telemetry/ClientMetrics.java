@@ -1,7 +1,7 @@
 package dev.odradek.broker.telemetry;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Meter;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.LogText;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// The metrics that clients push to this broker: who may push what, the user's classes that want
 /// it, and the newest values. Any thread, but for what is said otherwise.
 public final class ClientMetrics implements MetadataPublisher.Subscriber {
-    private static final FailureLog failures =
-            new FailureLog(LoggerFactory.getLogger(ClientMetrics.class));
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(ClientMetrics.class));
 
     private final Clock clock;
     private final int pushBytesMax;
@@ -169,15 +169,15 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     }
 
     private static void unreadable(RequestContext context, RuntimeException cause) {
-        failures.sayLine(
-                "Metrics that a client pushed cannot be read",
-                "Metrics that client "
-                        + LogText.quoted(context.clientId())
-                        + " at "
-                        + context.connection()
-                        + " pushed cannot be read: "
-                        + LogText.line(String.valueOf(cause.getMessage())),
-                cause);
+        failures.error(
+                RateLimitedLog.failureKey("reading pushed metrics", cause),
+                () ->
+                        "Metrics that client "
+                                + LogText.quoted(context.clientId())
+                                + " at "
+                                + context.connection()
+                                + " pushed cannot be read: "
+                                + LogText.line(String.valueOf(cause.getMessage())));
     }
 
     private byte[] decompressed(PushTelemetryRequest request) {

@@ -1,6 +1,7 @@
 package dev.odradek.broker.telemetry;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.time.Clock;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class LatestValues {
     private final Map<Uuid, OfClient> clients = new LinkedHashMap<>();
 
     private long bytes;
-    private boolean hasSaidFull;
+    private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
     private record Series(String name, Map<String, String> attributes, boolean isCounter) {
         long bytes() {
@@ -131,15 +132,11 @@ final class LatestValues {
         while (bytes > bytesMax && oldest.hasNext()) {
             bytes -= oldest.next().bytes;
             oldest.remove();
-            if (!hasSaidFull) {
-                hasSaidFull = true;
-                log.warn(
-                        "Clients push more metrics than fit into {} MiB, so only those of the last"
-                                + " {} clients are kept here: ask for fewer, or give the broker more"
-                                + " heap",
-                        bytesMax >> 20,
-                        clients.size());
-            }
+            warnOnce.warn(() ->
+                    ("Clients push more metrics than fit into %s MiB, so only those of the last"
+                                    + " %s clients are kept here: ask for fewer, or give the broker more"
+                                    + " heap")
+                            .formatted(bytesMax >> 20, clients.size()));
         }
     }
 

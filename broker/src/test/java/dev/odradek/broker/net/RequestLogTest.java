@@ -120,7 +120,7 @@ class RequestLogTest {
                     .endsWith(
                             " listener CLIENTS) took 1500 ms: 1500 ms for other nodes, or other"
                                     + " threads of this one");
-            assertThat(warnings.lines().getLast()).endsWith("(and 2 more like this, not logged)");
+            assertThat(warnings.lines().getLast()).endsWith("(similar messages suppressed: 2)");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.odradek.log.node;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.log.LogUpkeep;
 import dev.odradek.log.PartitionLog;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// They run on the directory's workers and touch no other directory.
 final class DirectoryUpkeep {
     private static final Logger log = LoggerFactory.getLogger(DirectoryUpkeep.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     // After the start, which has more urgent work.
     private static final long WATCH_DELAY_MS = 1_000;
@@ -65,8 +65,7 @@ final class DirectoryUpkeep {
             } catch (LogFailureException e) {
                 log.error("{}", e.toString());
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                bugs.say(
-                        "Regular work on " + each.topicPartition() + " failed; this is a bug", bug);
+                bugs.report("running periodic maintenance on " + each.topicPartition(), bug);
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.odradek.log.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.LogEnvironment;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: one caller at a time.
 public final class LogChanges {
     private static final Logger log = LoggerFactory.getLogger(LogChanges.class);
+    private static final BugLog bugs = new BugLog(log);
 
     /// For how long a directory that has responded is trusted with new logs.
     private static final long RESPONSIVE_MS = 100;
@@ -167,11 +169,7 @@ public final class LogChanges {
                                     partition,
                                     e.getMessage());
                         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                            log.error(
-                                    "Failed to {} the log of {}; this is a bug",
-                                    verb,
-                                    partition,
-                                    bug);
+                            bugs.report("trying to " + verb + " the log of " + partition, bug);
                         }
                     };
             if (isPending(partition)

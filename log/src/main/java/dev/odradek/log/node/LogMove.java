@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
@@ -38,7 +39,7 @@ final class LogMove {
     private static final long FOLLOW_MS = 10;
     private static final long FOLLOW_MS_MAX = 500;
     private static final long RETRY_MS = 1_000;
-    private static final long SAY_AGAIN_MS = 60_000;
+    private static final long ERROR_INTERVAL_MS = 60_000;
 
     private enum Stage {
         COPYING,
@@ -54,6 +55,7 @@ final class LogMove {
     private final PartitionLog original;
     private final PartitionLog future;
     private final LogMoves moves;
+    private final RateLimitedLog failures;
     private final ExponentialBackoff awaitingAcceptance =
             new ExponentialBackoff(2 * FOLLOW_MS, FOLLOW_MS_MAX);
     private volatile Stage stage = Stage.COPYING;
@@ -62,12 +64,11 @@ final class LogMove {
     private int truncations;
     private LogConfig config;
 
-    private long saidAtMs = Long.MIN_VALUE;
-
     LogMove(PartitionLog original, PartitionLog future, LogMoves moves) {
         this.original = original;
         this.future = future;
         this.moves = moves;
+        this.failures = RateLimitedLog.perInterval(log, moves.clock(), 1, ERROR_INTERVAL_MS);
         this.config = original.config();
     }
 
@@ -125,7 +126,7 @@ final class LogMove {
             };
         } catch (LogFailureException e) {
             if (!stopped) {
-                sayFailure(e);
+                logFailure(e);
             }
             return stopped ? NEVER : RETRY_MS;
         }
@@ -138,16 +139,10 @@ final class LogMove {
         }
     }
 
-    private void sayFailure(LogFailureException e) {
-        long nowMs = moves.nowMs();
-        if (saidAtMs == Long.MIN_VALUE || nowMs - saidAtMs >= SAY_AGAIN_MS) {
-            saidAtMs = nowMs;
-            log.error(
-                    "{} does not get on with its move to {}, which is tried again and again: {}",
-                    original.topicPartition(),
-                    future.directory().getParent(),
-                    e.toString());
-        }
+    private void logFailure(LogFailureException e) {
+        failures.error(() ->
+                "Moving %s to %s failed, retrying: %s"
+                        .formatted(original.topicPartition(), future.directory().getParent(), e));
     }
 
     /// Copies what is missing while the log does not change.

@@ -277,8 +277,8 @@ public final class LogMoves {
 
     // --- for the moves ---------------------------------------------------------------------------
 
-    long nowMs() {
-        return clock.monotonicMs();
+    Clock clock() {
+        return clock;
     }
 
     /// How long a move is to wait that has just copied so many bytes; not longer than the rate

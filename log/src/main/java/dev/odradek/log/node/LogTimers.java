@@ -1,6 +1,6 @@
 package dev.odradek.log.node;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// I/O belongs on the [DirectoryWorkers] of its directory. The timer only hands tasks to workers.
 final class LogTimers implements LogScheduler, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogTimers.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
     private static final int QUEUE_CAPACITY = 1_000_000;
 
     private final TaskQueue queue;
@@ -59,7 +59,7 @@ final class LogTimers implements LogScheduler, AutoCloseable {
         } catch (LogFailureException e) {
             log.error("Background work on a log failed: {}", e.toString());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("Background work on a log failed", bug);
+            bugs.report("running a background task of a log", bug);
         }
     }
 

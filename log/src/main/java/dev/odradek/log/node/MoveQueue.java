@@ -1,5 +1,6 @@
 package dev.odradek.log.node;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import java.util.ArrayDeque;
@@ -8,7 +9,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.Set;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the steps of moves. As many logs are copied at a time as there are threads, and the others
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe. Its monitor is a leaf and is not held during a step.
 final class MoveQueue {
-    private static final Logger log = LoggerFactory.getLogger(MoveQueue.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(MoveQueue.class));
     private static final long STALL_CHECK_MS = 1_000;
 
     private final LogTimers timers;
@@ -104,7 +104,7 @@ final class MoveQueue {
         try {
             nextMs = move.step();
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error("The move of {} stops: a bug", move.original(), bug);
+            bugs.report("moving " + move.original(), bug);
         } finally {
             stepEnded(move);
         }

@@ -1,8 +1,9 @@
 package dev.odradek.log.node;
 
 import dev.odradek.base.disk.Disk;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Timer;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: one instance for each log directory; one round at a time, on its workers.
 final class WriteBack {
     private static final Logger log = LoggerFactory.getLogger(WriteBack.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     private static final int LOGS_PER_THREAD = 8;
 
@@ -54,7 +55,7 @@ final class WriteBack {
     // What was appended before is durable; counts while armed.
     private volatile long flushedBeforeMs;
     private volatile boolean flushing;
-    private boolean warned;
+    private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
     /// @param flushes counts those of many logs at once
     /// @param checkpoint writes the recovery points, for the next start
@@ -188,15 +189,12 @@ final class WriteBack {
     }
 
     private void warnIfBehind(long unflushedMs) {
-        if (isTooOld(unflushedMs) && !warned) {
-            warned = true;
-            log.warn(
-                    "Flushes of {} are falling behind: records were unflushed for {} ms, and the flush"
-                            + " window is {} ms. With odradek.flush.window.slows.appends=true, acknowledgements"
-                            + " would wait for the disk. This is logged once",
-                    directory.path(),
-                    unflushedMs,
-                    window.lengthMs());
+        if (isTooOld(unflushedMs)) {
+            warnOnce.warn(() ->
+                    ("Flushes of %s are falling behind: records were unflushed for %s ms, and the"
+                                    + " flush window is %s ms. With odradek.flush.window.slows.appends=true,"
+                                    + " acknowledgements would wait for the disk. This is logged once")
+                            .formatted(directory.path(), unflushedMs, window.lengthMs()));
         }
     }
 
@@ -213,7 +211,7 @@ final class WriteBack {
                 inParallel(logs);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("Flushing the logs in " + directory.path() + " failed", bug);
+            bugs.report("flushing the logs in " + directory.path(), bug);
             logs.forEach(workers::wrote);
         }
     }
@@ -234,7 +232,7 @@ final class WriteBack {
         } catch (LogFailureException e) {
             log.error("{}", e.toString());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            bugs.say("Flushing " + each + " failed", bug);
+            bugs.report("flushing " + each, bug);
             // The next round is to take it again.
             workers.wrote(each);
         }

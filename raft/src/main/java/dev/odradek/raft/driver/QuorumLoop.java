@@ -1,6 +1,7 @@
 package dev.odradek.raft.driver;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 @OwnedBy("the quorum's queue")
 final class QuorumLoop {
     private static final Logger log = LoggerFactory.getLogger(QuorumLoop.class);
+    private static final BugLog bugs = new BugLog(log);
     private static final int RESIGN_MS_MAX = 1_000;
 
     private final Clock clock;
@@ -213,7 +215,7 @@ final class QuorumLoop {
             if (failed) {
                 throw bug;
             }
-            log.error("A step of the metadata quorum ended half-way; this is a bug", bug);
+            bugs.report("running a step of the metadata quorum", bug);
             fail(bug);
         }
     }

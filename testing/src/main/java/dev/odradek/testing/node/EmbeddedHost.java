@@ -2,7 +2,7 @@ package dev.odradek.testing.node;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.RealDisk;
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.EmbeddedNode;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// Runs nodes in this process, on its threads, files and sockets.
 public final class EmbeddedHost implements BrokerHost {
     private static final Logger log = LoggerFactory.getLogger(EmbeddedHost.class);
-    private static final FailureLog bugs = new FailureLog(log);
+    private static final BugLog bugs = new BugLog(log);
 
     /// A queue that is busy for longer has met a bug; what is due runs all the same.
     private static final long ROUSE_MS_MAX = 10_000;
@@ -97,7 +97,7 @@ public final class EmbeddedHost implements BrokerHost {
     }
 
     private static void onBug(String queue, Throwable failure) {
-        bugs.say("A task on " + queue + " failed; this is a bug, please report it", failure);
+        bugs.report("running a task on " + queue, failure);
     }
 
     private static void onStorageLost(Throwable failure) {

@@ -1,7 +1,7 @@
 package dev.odradek.broker.metrics.text;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Metric;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.broker.metrics.MetricName;
 import dev.odradek.broker.metrics.MetricSource;
 import dev.odradek.broker.metrics.Metrics;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: any.
 final class RegistryText {
     private static final Logger log = LoggerFactory.getLogger(RegistryText.class);
-    private static final FailureLog failures = new FailureLog(log);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final Metrics metrics;
     private final Naming naming;
@@ -139,7 +139,7 @@ final class RegistryText {
         try {
             return metric.read(attribute);
         } catch (RuntimeException e) {
-            failures.say("A metric could not be read: " + attribute, e);
+            failures.error("A metric could not be read: " + attribute, e);
             return null;
         }
     }

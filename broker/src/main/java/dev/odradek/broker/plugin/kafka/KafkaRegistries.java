@@ -2,11 +2,11 @@ package dev.odradek.broker.plugin.kafka;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import com.yammer.metrics.core.Views;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Timer;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.broker.metrics.MetricName;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -42,8 +42,8 @@ final class KafkaRegistries {
                             + "|group-coordinator-metrics (offset-.*|.*-rebalance)-count"
                             + "|share-coordinator-metrics (write-total|last-pruned-offset)");
 
-    private static final FailureLog failures =
-            new FailureLog(LoggerFactory.getLogger(KafkaRegistries.class));
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(KafkaRegistries.class));
 
     private final dev.odradek.broker.metrics.Metrics node;
     private final Metrics attributes;
@@ -186,8 +186,9 @@ final class KafkaRegistries {
             change.run();
         } catch (RuntimeException | LinkageError e) {
             String begin = "A class of yours that listens to KafkaYammerMetrics failed";
-            failures.sayLine(
-                    begin, begin + ", so it may miss a metric; correct it: " + Plugin.line(e), e);
+            failures.error(
+                    RateLimitedLog.failureKey(begin, e),
+                    () -> begin + ", so it may miss a metric; correct it: " + Plugin.line(e));
         }
     }
 }

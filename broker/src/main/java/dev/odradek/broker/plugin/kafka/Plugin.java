@@ -1,6 +1,6 @@
 package dev.odradek.broker.plugin.kafka;
 
-import dev.odradek.base.task.FailureLog;
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.plugin.PluginClass;
 import java.lang.reflect.InvocationTargetException;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// @param <T> the interface of Kafka's that it implements
 final class Plugin<T> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Plugin.class);
-    private static final FailureLog failures = new FailureLog(log);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     private final PluginClass named;
     private final T object;
@@ -168,8 +168,9 @@ final class Plugin<T> implements AutoCloseable {
     /// @param effect for whoever waits for it
     void failed(String what, String effect, Throwable thrown) {
         String begin = named + " failed at " + what;
-        failures.sayLine(
-                begin, begin + ", so " + effect + "; correct the class: " + line(thrown), thrown);
+        failures.error(
+                RateLimitedLog.failureKey(begin, thrown),
+                () -> begin + ", so " + effect + "; correct the class: " + line(thrown));
     }
 
     /// Does something as users' classes do it.

@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.FrameReading;
 import dev.odradek.broker.dispatch.HandlerBefore;
 import dev.odradek.broker.dispatch.Reply;
@@ -8,7 +9,6 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import java.util.concurrent.atomic.AtomicReference;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Has a handler answer what the client may ask for, and answers the rest with errors.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 record AuthorizedHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, EnforcedAuthorization authorization)
         implements HandlerBefore<Q, R> {
-    private static final Logger log = LoggerFactory.getLogger(AuthorizedHandler.class);
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(AuthorizedHandler.class));
 
     @Override
     public void handle(RequestContext context, Q request, Reply<R> reply) {
@@ -67,11 +67,9 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         } catch (Authorizer.NoAnswerException _) {
             fail(context, request, reply);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error(
-                    "Handling {} v{} from {} failed: a bug in Odradek",
-                    api().key(),
-                    context.apiVersion(),
-                    context.connection(),
+            bugs.report(
+                    "handling " + api().key() + " v" + context.apiVersion(),
+                    " from " + context.connection(),
                     bug);
             fail(context, request, reply);
         }

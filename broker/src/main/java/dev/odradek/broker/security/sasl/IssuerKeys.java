@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.InvalidSettingException;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: any except event loops. Refreshes from a URL run on the queue.
 final class IssuerKeys implements VerificationKeyResolver {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
-    private static final FailureLog failures = new FailureLog(log);
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     /// Shortest interval between refreshes that unknown keys trigger: any client can name one.
     private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -172,6 +172,6 @@ final class IssuerKeys implements VerificationKeyResolver {
     }
 
     private void failed(Exception e) {
-        failures.say("Reading the JWKS from " + source + " failed, keeping the previous keys", e);
+        failures.error("Reading the JWKS from " + source + " failed, keeping the previous keys", e);
     }
 }

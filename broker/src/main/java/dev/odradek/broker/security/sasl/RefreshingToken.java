@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.sasl;
 
+import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.FailureLog;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: any except event loops. A caller waits only if there is no valid token.
 final class RefreshingToken {
-    private static final FailureLog failures =
-            new FailureLog(LoggerFactory.getLogger(RefreshingToken.class));
+    private static final RateLimitedLog failures =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger(RefreshingToken.class));
 
     /// Limits the request rate if the source keeps returning a token that is about to expire.
     private static final long REFRESH_DELAY_MS_MIN = 1000;
@@ -80,7 +80,7 @@ final class RefreshingToken {
         try {
             var _ = retrieve();
         } catch (IOException e) {
-            failures.say("Refreshing the OAuth token of this node failed, retrying", e);
+            failures.error("Refreshing the OAuth token of this node failed, retrying", e);
         }
     }
 
