@@ -2,7 +2,6 @@ package dev.odradek.broker;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
@@ -142,10 +141,8 @@ final class NodeConsole implements AutoCloseable {
 
     /// Not on the queue of the heartbeats: the name of the host may have to be looked up.
     private void bindOn(WorkerPool pool) {
-        try {
-            pool.execute(() -> bind(pool));
-        } catch (QueueClosedException e) {
-            log.debug("The node stops before its port for metrics opens", e);
+        if (!pool.tryExecute(() -> bind(pool))) {
+            log.debug("The node stops before its port for metrics opens");
         }
     }
 

@@ -3,7 +3,6 @@ package dev.odradek.sim;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.PeerEvents.Ending;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.SimStream.Packet;
 import io.netty.buffer.ByteBuf;
@@ -213,9 +212,7 @@ final class SimSocket implements PeerConnection {
         if (owner == null || hasDied()) {
             return;
         }
-        try {
-            owner.execute(task);
-        } catch (QueueClosedException e) {
+        if (!owner.tryExecute(task)) {
             // The process is stopping, and its loops have closed before their connections.
             orphan();
         }

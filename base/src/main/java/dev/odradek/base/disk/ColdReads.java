@@ -2,7 +2,6 @@ package dev.odradek.base.disk;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -178,12 +177,7 @@ public final class ColdReads implements AutoCloseable {
     }
 
     private boolean submit(Runnable task) {
-        try {
-            pool.execute(task);
-            return true;
-        } catch (QueueClosedException e) {
-            return false;
-        }
+        return pool.tryExecute(task);
     }
 
     /// A stretch that is read ahead: the reader's own positions differ, these do not.

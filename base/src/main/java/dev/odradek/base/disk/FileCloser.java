@@ -1,12 +1,11 @@
 package dev.odradek.base.disk;
 
 import dev.odradek.base.task.LoopThread;
-import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.base.task.TaskExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +16,12 @@ final class FileCloser {
     private static final Logger log = LoggerFactory.getLogger(FileCloser.class);
 
     private final Path directory;
-    private final Executor workers;
+    private final TaskExecutor workers;
     private final Queue<DiskFile> queued = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /// @param workers of this directory
-    FileCloser(Path directory, Executor workers) {
+    FileCloser(Path directory, TaskExecutor workers) {
         this.directory = directory;
         this.workers = workers;
     }
@@ -63,9 +62,7 @@ final class FileCloser {
                     isScheduled.set(false);
                     closeQueued();
                 };
-        try {
-            workers.execute(task);
-        } catch (QueueClosedException _) {
+        if (!workers.tryExecute(task)) {
             task.run();
         }
     }

@@ -4,13 +4,13 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.task.TaskExecutor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,7 @@ public final class HandleCache implements AutoCloseable {
 
     /// From now on `workers` close the files below `directory` where the caller must not wait for
     /// that directory. Call it before its files are leased.
-    public void closeWith(Path directory, Executor workers) {
+    public void closeWith(Path directory, TaskExecutor workers) {
         closers.removeIf(closer -> closer.directory().equals(directory));
         closers.add(new FileCloser(directory, workers));
         // Deepest first, because one directory may be mounted inside another.

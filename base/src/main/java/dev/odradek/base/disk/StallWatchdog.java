@@ -1,7 +1,6 @@
 package dev.odradek.base.disk;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import java.io.IOException;
@@ -94,10 +93,9 @@ public final class StallWatchdog {
             listener.accept(longest);
         }
         if (needsProbe && !probing) {
-            try {
-                prober.execute(this::probe);
+            if (prober.tryExecute(this::probe)) {
                 probing = true;
-            } catch (QueueClosedException e) {
+            } else {
                 log.debug("{} is not probed during shutdown", activity.directory());
             }
         }
@@ -117,9 +115,7 @@ public final class StallWatchdog {
             // An error is a response too. The logs meet it themselves and act on it.
             log.debug("Probing {} failed: {}", activity.directory(), e.toString());
         }
-        try {
-            queue.execute(this::onProbed);
-        } catch (QueueClosedException e) {
+        if (!queue.tryExecute(this::onProbed)) {
             log.debug("The probe of {} returned after shutdown", activity.directory());
         }
     }

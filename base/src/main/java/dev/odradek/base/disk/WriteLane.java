@@ -2,12 +2,11 @@ package dev.odradek.base.disk;
 
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.task.BlockingCall;
-import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +29,7 @@ public final class WriteLane {
             RateLimitedLog.forFailures(LoggerFactory.getLogger(WriteLane.class));
 
     private final Clock clock;
-    private final Executor workers;
+    private final TaskExecutor workers;
     private final long queuedBytesMax;
     private final WritePace pace;
 
@@ -68,7 +67,7 @@ public final class WriteLane {
 
     /// @param workers of this directory alone
     /// @param queuedBytesMax how much may wait for the workers without a time limit
-    public WriteLane(Clock clock, Executor workers, long queuedBytesMax) {
+    public WriteLane(Clock clock, TaskExecutor workers, long queuedBytesMax) {
         this.clock = clock;
         this.workers = workers;
         this.queuedBytesMax = queuedBytesMax;
@@ -215,9 +214,9 @@ public final class WriteLane {
                 loop.schedule(STANDSTILL_MS, this::review);
             }
             try {
-                workers.execute(WriteLane.this::runFirst);
-            } catch (QueueClosedException _) {
-                rejectIfQueued();
+                if (!workers.tryExecute(WriteLane.this::runFirst)) {
+                    rejectIfQueued();
+                }
             } catch (OutOfMemoryError e) {
                 // Left in the queue, it would take the task of the next write, and so on.
                 failures.error(
@@ -263,11 +262,7 @@ public final class WriteLane {
         }
 
         private void onLoop(Runnable task) {
-            try {
-                loop.execute(task);
-            } catch (QueueClosedException _) {
-                // The node has stopped its loops, and with them everything that waited.
-            }
+            loop.tryExecute(task);
         }
     }
 }

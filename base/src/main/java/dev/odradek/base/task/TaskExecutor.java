@@ -1,6 +1,7 @@
 package dev.odradek.base.task;
 
 /// Runs tasks until it is closed: a [TaskQueue] or a [WorkerPool].
+@FunctionalInterface
 public interface TaskExecutor {
     /// Submits a task, from any thread.
     ///

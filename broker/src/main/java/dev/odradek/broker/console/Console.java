@@ -1,7 +1,6 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.metrics.text.MetricsText;
@@ -120,15 +119,15 @@ public final class Console implements HttpPages {
             reply.text(503, "Too many scrapes are in progress; try again");
             return;
         }
-        try {
-            workers.execute(() -> {
-                try {
-                    metrics(request, reply);
-                } finally {
-                    scrapes.release();
-                }
-            });
-        } catch (QueueClosedException _) {
+        boolean isAccepted =
+                workers.tryExecute(() -> {
+                    try {
+                        metrics(request, reply);
+                    } finally {
+                        scrapes.release();
+                    }
+                });
+        if (!isAccepted) {
             scrapes.release();
             reply.text(503, "The node stops");
         }

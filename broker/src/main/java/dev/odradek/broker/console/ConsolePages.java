@@ -79,21 +79,24 @@ public final class ConsolePages {
             reply.text(Refusal.UNAVAILABLE, "Too many are looking at this console; try again");
             return;
         }
-        try {
-            workers.execute(() -> {
-                var _ =
-                        begin(request)
-                                .exceptionally(ConsolePages::refusal)
-                                .thenAccept(answer -> {
-                                    requests.release();
-                                    reply.send(answer.status(), answer.headers(), answer.content());
-                                })
-                                .exceptionally(failure -> {
-                                    bugs.report("sending a console response", failure);
-                                    return null;
-                                });
-            });
-        } catch (QueueClosedException _) {
+        boolean isAccepted =
+                workers.tryExecute(() -> {
+                    var _ =
+                            begin(request)
+                                    .exceptionally(ConsolePages::refusal)
+                                    .thenAccept(answer -> {
+                                        requests.release();
+                                        reply.send(
+                                                answer.status(),
+                                                answer.headers(),
+                                                answer.content());
+                                    })
+                                    .exceptionally(failure -> {
+                                        bugs.report("sending a console response", failure);
+                                        return null;
+                                    });
+                });
+        if (!isAccepted) {
             requests.release();
             reply.text(Refusal.UNAVAILABLE, "The node stops");
         }

@@ -1,6 +1,5 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -93,10 +92,6 @@ final class Visitor {
 
     /// He has gone.
     void leave() {
-        try {
-            connection.loop().execute(connection::closed);
-        } catch (QueueClosedException _) {
-            // So has the node.
-        }
+        connection.loop().tryExecute(connection::closed);
     }
 }

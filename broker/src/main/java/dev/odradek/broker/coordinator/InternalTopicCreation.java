@@ -1,7 +1,6 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -74,9 +73,10 @@ public final class InternalTopicCreation implements InternalTopics {
             Collection<CreatableTopic> topics,
             int heartbeatIntervalMs,
             Consumer<String> onBegun) {
-        try {
-            workers.execute(() -> onBegun.accept(create(member, topics, heartbeatIntervalMs)));
-        } catch (QueueClosedException _) {
+        boolean isAccepted =
+                workers.tryExecute(
+                        () -> onBegun.accept(create(member, topics, heartbeatIntervalMs)));
+        if (!isAccepted) {
             onBegun.accept("");
         }
     }

@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toList;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
@@ -118,9 +117,10 @@ public final class MarkerSender {
 
     private void sendHere(Sent sent) {
         TaskQueue loop = channels.loopFor(sent.markers().producerId());
-        try {
-            loop.execute(() -> writeHere(loop, sent.markers(), sent.partitions(), sent.onAnswer()));
-        } catch (QueueClosedException _) {
+        boolean isAccepted =
+                loop.tryExecute(
+                        () -> writeHere(loop, sent.markers(), sent.partitions(), sent.onAnswer()));
+        if (!isAccepted) {
             sent.fail(ErrorCode.NETWORK_EXCEPTION);
         }
     }

@@ -4,7 +4,6 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.CommitTimer;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -201,15 +200,15 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     /// As [dev.odradek.groups.shard.Reentry#decide]: never refused while the queue is there.
     private void reenter(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
-        try {
-            queue.execute(() ->
-                    run(
-                            waiting,
-                            () ->
-                                    shard.decide(
-                                            clock.wallMs(),
-                                            (_, result) -> decision.accept(result))));
-        } catch (QueueClosedException _) {
+        boolean isAccepted =
+                queue.tryExecute(() ->
+                        run(
+                                waiting,
+                                () ->
+                                        shard.decide(
+                                                clock.wallMs(),
+                                                (_, result) -> decision.accept(result))));
+        if (!isAccepted) {
             waiting.fail(ErrorCode.NOT_COORDINATOR);
         }
     }
@@ -492,10 +491,8 @@ final class ShardDriver<S extends CoordinatorShard> {
     }
 
     private void enqueue(Runnable task) {
-        try {
-            queue.execute(task);
-        } catch (QueueClosedException e) {
-            LOG.debug("{} partition={} is going down", plan.name(), log.partition(), e);
+        if (!queue.tryExecute(task)) {
+            LOG.debug("{} partition={} is going down", plan.name(), log.partition());
         }
     }
 }

@@ -4,7 +4,6 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Located;
 import dev.odradek.broker.dispatch.LogText;
@@ -159,10 +158,8 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
             String message =
                     "No share coordinator could answer within %d ms: %s"
                             .formatted(tookMs, error.message());
-            try {
-                routes.timers().execute(() -> then.accept(api.refusal(key, error, message)));
-            } catch (QueueClosedException e) {
-                log.debug("{} goes without an answer: the node stops", api.api(), e);
+            if (!routes.timers().tryExecute(() -> then.accept(api.refusal(key, error, message)))) {
+                log.debug("{} goes without an answer: the node stops", api.api());
             }
         }
     }

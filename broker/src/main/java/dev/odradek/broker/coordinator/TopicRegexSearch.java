@@ -1,7 +1,6 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -43,9 +42,7 @@ final class TopicRegexSearch implements RegexResolver {
     public void resolve(
             ClientContext member, Set<String> regexes, Consumer<@Nullable Resolved> onResolved) {
         Set<String> asked = Set.copyOf(regexes);
-        try {
-            workers.execute(() -> onResolved.accept(search(member, asked)));
-        } catch (QueueClosedException _) {
+        if (!workers.tryExecute(() -> onResolved.accept(search(member, asked)))) {
             onResolved.accept(null);
         }
     }

@@ -1,6 +1,5 @@
 package dev.odradek.broker.dispatch;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 
 /// The slot of a response that [LargeResponses] is building. Encodes the response before it reaches
@@ -54,9 +53,7 @@ final class LargeResponseSlot implements ResponseSlot {
 
     /// The task is queued behind the one that delivers the response.
     private void finish() {
-        try {
-            loop.execute(builds::finished);
-        } catch (QueueClosedException _) {
+        if (!loop.tryExecute(builds::finished)) {
             builds.finished();
         }
     }

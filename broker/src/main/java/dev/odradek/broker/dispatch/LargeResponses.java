@@ -1,6 +1,5 @@
 package dev.odradek.broker.dispatch;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
@@ -79,11 +78,7 @@ public final class LargeResponses implements AutoCloseable {
             builds++;
             next = waiting.remove();
         }
-        try {
-            workers.execute(next.build());
-        } catch (QueueClosedException _) {
-            // The node is stopping, and has closed its connections.
-        }
+        workers.tryExecute(next.build());
     }
 
     /// Drops the requests that still wait. Called after the connections are closed.

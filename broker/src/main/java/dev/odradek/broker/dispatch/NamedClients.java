@@ -1,6 +1,5 @@
 package dev.odradek.broker.dispatch;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import io.netty.buffer.ByteBuf;
@@ -43,11 +42,7 @@ public record NamedClients(
     }
 
     private static void onLoop(ConnectionState connection, Runnable task) {
-        try {
-            connection.loop().execute(task);
-        } catch (QueueClosedException _) {
-            // The node stops, and the connection has ended.
-        }
+        connection.loop().tryExecute(task);
     }
 
     private final class Naming implements Authenticator {

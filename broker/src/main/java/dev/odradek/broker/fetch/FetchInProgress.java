@@ -3,7 +3,6 @@ package dev.odradek.broker.fetch;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
@@ -191,9 +190,7 @@ final class FetchInProgress implements PartitionListener {
 
     /// On a worker.
     private void comeBack(ColdPass pass, boolean hasFailed) {
-        try {
-            loop.execute(() -> onColdPassEnd(pass, hasFailed));
-        } catch (QueueClosedException e) {
+        if (!loop.tryExecute(() -> onColdPassEnd(pass, hasFailed))) {
             // The connection has ended with its loop.
             pass.releaseUnlessTakenBack();
         }
@@ -227,12 +224,12 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void comeBack(PartitionReads reads) {
-        try {
-            loop.execute(() -> {
-                readingElsewhere = false;
-                goOn(reads);
-            });
-        } catch (QueueClosedException e) {
+        boolean isAccepted =
+                loop.tryExecute(() -> {
+                    readingElsewhere = false;
+                    goOn(reads);
+                });
+        if (!isAccepted) {
             // The connection has ended with its loop.
             reads.release();
         }

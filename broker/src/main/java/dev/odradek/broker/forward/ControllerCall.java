@@ -3,7 +3,6 @@ package dev.odradek.broker.forward;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.peer.PeerChannels;
@@ -84,9 +83,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
     }
 
     private void onQueue(Runnable task) {
-        try {
-            queue.execute(task);
-        } catch (QueueClosedException _) {
+        if (!queue.tryExecute(task)) {
             // The node stops, and nothing else runs there any more.
             refuse(ErrorCode.REQUEST_TIMED_OUT);
         }

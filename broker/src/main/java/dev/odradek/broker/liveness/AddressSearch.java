@@ -6,7 +6,6 @@ import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -41,11 +40,7 @@ final class AddressSearch implements PeerEvents {
 
     /// Any thread.
     void begin() {
-        try {
-            loop.execute(this::connect);
-        } catch (QueueClosedException _) {
-            // The node stops, and needs nobody's address any more.
-        }
+        loop.tryExecute(this::connect);
     }
 
     private PeerAddress current() {

@@ -2,7 +2,6 @@ package dev.odradek.broker.liveness;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.Peers;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
@@ -101,9 +100,11 @@ public final class GoneBrokers {
             return;
         }
         if (callers.put(connection, new Caller(brokerId, brokerEpoch)) == null) {
-            try {
-                connection.loop().execute(() -> connection.whenClosed(() -> ended(connection)));
-            } catch (QueueClosedException _) {
+            boolean isAccepted =
+                    connection
+                            .loop()
+                            .tryExecute(() -> connection.whenClosed(() -> ended(connection)));
+            if (!isAccepted) {
                 callers.remove(connection);
             }
         }

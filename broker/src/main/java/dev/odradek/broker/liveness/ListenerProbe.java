@@ -5,7 +5,6 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +37,7 @@ final class ListenerProbe implements PeerEvents {
 
     /// Any thread.
     void begin() {
-        try {
-            loop.execute(this::connect);
-        } catch (QueueClosedException _) {
-            // The node stops: others will watch.
-        }
+        loop.tryExecute(this::connect);
     }
 
     private void connect() {

@@ -3,7 +3,6 @@ package dev.odradek.broker.metadata;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -179,13 +178,13 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     /// Has the controller fence this broker, or unfence it again. Any thread; does nothing once the
     /// node has stopped.
     public void wantFence(boolean wanted) {
-        try {
-            queue.execute(() -> {
-                wantsFence = wanted;
-                beat();
-            });
-        } catch (QueueClosedException e) {
-            log.debug("The broker sends no more heartbeats", e);
+        boolean isAccepted =
+                queue.tryExecute(() -> {
+                    wantsFence = wanted;
+                    beat();
+                });
+        if (!isAccepted) {
+            log.debug("The broker sends no more heartbeats");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.odradek.broker.metadata;
 
-import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.base.task.TaskExecutor;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
@@ -16,14 +16,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 
 /// Tells the coordinators which partitions of their internal topics this broker leads, and which
 /// topics are gone. Comes after the replicas were applied.
 public final class CoordinatorElections implements MetadataPublisher.Subscriber {
     private final int brokerId;
     private final Partitions partitions;
-    private final Executor metadataQueue;
+    private final TaskExecutor metadataQueue;
     private final Map<String, CoordinatorRuntime<?>> coordinatorByTopic = new LinkedHashMap<>();
 
     /// @param metadataQueue runs a task between two images
@@ -31,7 +30,7 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
             int brokerId,
             Partitions partitions,
             List<CoordinatorRuntime<?>> coordinators,
-            Executor metadataQueue) {
+            TaskExecutor metadataQueue) {
         this.metadataQueue = metadataQueue;
         this.brokerId = brokerId;
         this.partitions = partitions;
@@ -73,11 +72,7 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
     }
 
     private void leadLater(TopicPartition id) {
-        try {
-            metadataQueue.execute(() -> lead(id));
-        } catch (QueueClosedException _) {
-            // The node is stopping, and its coordinators with it.
-        }
+        metadataQueue.tryExecute(() -> lead(id));
     }
 
     private void lead(TopicPartition id) {

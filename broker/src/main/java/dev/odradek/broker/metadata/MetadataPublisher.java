@@ -180,11 +180,9 @@ public final class MetadataPublisher implements QuorumListener {
     }
 
     private void onImage(ImageDelta delta, ClusterImage image) {
-        try {
-            queue.execute(() -> apply(delta, image));
-        } catch (QueueClosedException e) {
+        if (!queue.tryExecute(() -> apply(delta, image))) {
             // The controller outlives the broker's side when the node stops.
-            log.debug("Metadata up to {} came too late", image.provenance(), e);
+            log.debug("Metadata up to {} came too late", image.provenance());
         }
     }
 

@@ -7,7 +7,6 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.net.Peers;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
@@ -133,18 +132,14 @@ final class PipelinedChannel implements PeerChannel {
             task.run();
             return;
         }
-        try {
-            loop.execute(task);
-        } catch (QueueClosedException _) {
+        if (!loop.tryExecute(task)) {
             task.run();
         }
     }
 
     /// Tells an outcome that is known while something else is being done: as a task of its own.
     private void later(Runnable outcome) {
-        try {
-            loop.execute(outcome);
-        } catch (QueueClosedException _) {
+        if (!loop.tryExecute(outcome)) {
             outcome.run();
         }
     }

@@ -2,7 +2,6 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.IsrProposals;
 import dev.odradek.wire.ErrorCode;
@@ -70,10 +69,8 @@ public final class AlterPartitionSender implements IsrProposals {
     }
 
     private void run(Runnable task) {
-        try {
-            queue.execute(task);
-        } catch (QueueClosedException e) {
-            log.debug("The node stops; in-sync sets are changed no more", e);
+        if (!queue.tryExecute(task)) {
+            log.debug("The node stops; in-sync sets are changed no more");
         }
     }
 

@@ -2,7 +2,6 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.BrokerMeters;
@@ -131,9 +130,7 @@ final class ReplicaFetcher
     }
 
     private void run(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (QueueClosedException e) {
+        if (!loop.tryExecute(task)) {
             log.debug("The fetcher from broker {} has ended with its loop", leaderId);
         }
     }

@@ -1,7 +1,6 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.fetch.ReplicaSelector;
@@ -117,9 +116,7 @@ public final class Replication implements AutoCloseable {
         brokers.onImage(image);
         throttled.onImage(delta, image);
         if (!delta.brokers().isEmpty()) {
-            try {
-                queue.execute(this::review);
-            } catch (QueueClosedException e) {
+            if (!queue.tryExecute(this::review)) {
                 // The node stops: nobody waits for a follower any more.
                 return;
             }

@@ -1,7 +1,6 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.HandlerBefore;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -31,9 +30,7 @@ public record BrokerConfigChangeHandler<Q extends Message, R extends Message>(
             handler.handle(context, request, reply);
             return;
         }
-        try {
-            worker.execute(() -> handleOnWorker(context, request, reply));
-        } catch (QueueClosedException _) {
+        if (!worker.tryExecute(() -> handleOnWorker(context, request, reply))) {
             reply.closeConnection("the node is shutting down");
         }
     }

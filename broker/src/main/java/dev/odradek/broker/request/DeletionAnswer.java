@@ -1,7 +1,6 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -84,10 +83,8 @@ final class DeletionAnswer {
     }
 
     private void run(Runnable task) {
-        try {
-            context.loop().execute(task);
-        } catch (QueueClosedException e) {
-            log.debug("{} has ended with its loop", context.connection(), e);
+        if (!context.loop().tryExecute(task)) {
+            log.debug("{} has ended with its loop", context.connection());
         }
     }
 

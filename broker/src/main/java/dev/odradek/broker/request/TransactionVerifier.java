@@ -1,7 +1,6 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
@@ -132,10 +131,8 @@ public final class TransactionVerifier {
         }
 
         private void onLoop(Runnable task) {
-            try {
-                loop.execute(task);
-            } catch (QueueClosedException e) {
-                log.debug("The client's connection has ended with its loop", e);
+            if (!loop.tryExecute(task)) {
+                log.debug("The client's connection has ended with its loop");
             }
         }
 

@@ -1,7 +1,6 @@
 package dev.odradek.broker.request;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.TransactionEnd;
@@ -116,10 +115,8 @@ public final class WriteTxnMarkersHandler
                     decided(this, error);
                     return;
                 }
-                try {
-                    context.loop().execute(() -> decided(this, error));
-                } catch (QueueClosedException e) {
-                    log.debug("{} has ended with its loop", context.connection(), e);
+                if (!context.loop().tryExecute(() -> decided(this, error))) {
+                    log.debug("{} has ended with its loop", context.connection());
                 }
             }
         }

@@ -3,7 +3,6 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.partition.Partition;
@@ -92,9 +91,7 @@ final class ShareFetchInProgress implements ShareReader {
 
     @Override
     public void onTurn(SharePartition from) {
-        try {
-            loop.execute(this::wake);
-        } catch (QueueClosedException e) {
+        if (!loop.tryExecute(this::wake)) {
             // The connection has ended with its loop.
             from.leave(this);
         }
@@ -192,12 +189,12 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     private void comeBack(Runnable then) {
-        try {
-            loop.execute(() -> {
-                readingElsewhere = false;
-                then.run();
-            });
-        } catch (QueueClosedException e) {
+        boolean isAccepted =
+                loop.tryExecute(() -> {
+                    readingElsewhere = false;
+                    then.run();
+                });
+        if (!isAccepted) {
             // The connection has ended with its loop.
             leave();
         }

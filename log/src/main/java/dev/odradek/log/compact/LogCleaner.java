@@ -2,7 +2,6 @@ package dev.odradek.log.compact;
 
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.retry.ExponentialBackoff;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -405,11 +404,7 @@ public final class LogCleaner implements AutoCloseable {
         }
 
         void resume() {
-            try {
-                if (worker != null) {
-                    worker.execute(this);
-                }
-            } catch (QueueClosedException e) {
+            if (worker != null && !worker.tryExecute(this)) {
                 log.debug("The cleaner has stopped");
             }
         }

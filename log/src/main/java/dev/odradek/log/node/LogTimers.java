@@ -1,7 +1,6 @@
 package dev.odradek.log.node;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.task.WorkerPool;
@@ -46,9 +45,7 @@ final class LogTimers implements LogScheduler, AutoCloseable {
             queue.schedule(delayMs, () -> later(pool, 0, task));
             return;
         }
-        try {
-            pool.execute(() -> runLogged(task));
-        } catch (QueueClosedException e) {
+        if (!pool.tryExecute(() -> runLogged(task))) {
             log.debug("The logs are closed; left undone: {}", task);
         }
     }

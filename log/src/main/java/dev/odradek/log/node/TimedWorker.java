@@ -57,9 +57,7 @@ final class TimedWorker {
 
     /// Runs a task later, unless the worker is closed.
     void submit(Runnable task) {
-        try {
-            thread.execute(counted(task));
-        } catch (QueueClosedException _) {
+        if (!thread.tryExecute(counted(task))) {
             onFinished();
         }
     }

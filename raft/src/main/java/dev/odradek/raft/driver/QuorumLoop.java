@@ -148,21 +148,21 @@ final class QuorumLoop {
 
     /// See [MetadataQuorum#resignGracefully].
     CompletableFuture<Void> resign() {
-        try {
-            queue.execute(() -> {
-                if (!resigning) {
-                    resigning = true;
-                    queue.schedule(RESIGN_MS_MAX, () -> resigned.complete(null));
-                    run(() -> {
-                        drain();
-                        step(new RaftEvent.ShutdownRequested());
-                    });
-                }
-                if (failed) {
-                    resigned.complete(null);
-                }
-            });
-        } catch (QueueClosedException e) {
+        boolean isAccepted =
+                queue.tryExecute(() -> {
+                    if (!resigning) {
+                        resigning = true;
+                        queue.schedule(RESIGN_MS_MAX, () -> resigned.complete(null));
+                        run(() -> {
+                            drain();
+                            step(new RaftEvent.ShutdownRequested());
+                        });
+                    }
+                    if (failed) {
+                        resigned.complete(null);
+                    }
+                });
+        if (!isAccepted) {
             resigned.complete(null);
         }
         return resigned.copy();

@@ -1,6 +1,5 @@
 package dev.odradek.broker.security.acl;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.dispatch.ConnectionState;
 import java.util.ArrayDeque;
@@ -34,14 +33,14 @@ final class Aside {
     private void begin(ConnectionState connection, Runnable question, Runnable onAnswer) {
         run(() -> {
             question.run();
-            try {
-                connection
-                        .loop()
-                        .execute(() -> {
-                            onAnswer.run();
-                            next(connection);
-                        });
-            } catch (QueueClosedException _) {
+            boolean isAccepted =
+                    connection
+                            .loop()
+                            .tryExecute(() -> {
+                                onAnswer.run();
+                                next(connection);
+                            });
+            if (!isAccepted) {
                 // The node stops, and the connection has ended.
                 waiting.remove(connection);
             }
@@ -60,10 +59,6 @@ final class Aside {
 
     /// Runs `task` on a worker; not at all when the node stops.
     void run(Runnable task) {
-        try {
-            workers.execute(task);
-        } catch (QueueClosedException _) {
-            // Its connections have ended, too.
-        }
+        workers.tryExecute(task);
     }
 }

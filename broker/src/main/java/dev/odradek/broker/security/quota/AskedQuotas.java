@@ -1,6 +1,5 @@
 package dev.odradek.broker.security.quota;
 
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
@@ -136,22 +135,22 @@ public final class AskedQuotas implements AutoCloseable {
             String clientId,
             UsedQuotas used) {
         questions.incrementAndGet();
-        try {
-            workers.execute(() -> {
-                try {
-                    Map<QuotaKind, PluggedQuotas.Limit> limits =
-                            plugged.limits(principal, built, clientId);
-                    if (limits != null) {
-                        answer.allowances().keySet().retainAll(limits.keySet());
-                        limits.forEach((kind, limit) ->
-                                answer.allowances().put(kind, used.of(shared(kind, limit))));
+        boolean isAccepted =
+                workers.tryExecute(() -> {
+                    try {
+                        Map<QuotaKind, PluggedQuotas.Limit> limits =
+                                plugged.limits(principal, built, clientId);
+                        if (limits != null) {
+                            answer.allowances().keySet().retainAll(limits.keySet());
+                            limits.forEach((kind, limit) ->
+                                    answer.allowances().put(kind, used.of(shared(kind, limit))));
+                        }
+                    } finally {
+                        questions.decrementAndGet();
+                        answer.first().complete(null);
                     }
-                } finally {
-                    questions.decrementAndGet();
-                    answer.first().complete(null);
-                }
-            });
-        } catch (QueueClosedException _) {
+                });
+        if (!isAccepted) {
             // The node stops.
             answer.first().complete(null);
         }

@@ -1,7 +1,6 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ResponseSlot;
@@ -82,9 +81,7 @@ final class LoginAttempt {
     }
 
     private void onLoop(Runnable task) {
-        try {
-            connection.loop().execute(task);
-        } catch (QueueClosedException _) {
+        if (!connection.loop().tryExecute(task)) {
             // The node stops, and the connection has ended.
             exchange.dispose();
         }
@@ -140,9 +137,7 @@ final class LoginAttempt {
             exchange.dispose();
             return;
         }
-        try {
-            offer.workers().execute(exchange::dispose);
-        } catch (QueueClosedException _) {
+        if (!offer.workers().tryExecute(exchange::dispose)) {
             // The node stops: nobody is kept waiting.
             exchange.dispose();
         }

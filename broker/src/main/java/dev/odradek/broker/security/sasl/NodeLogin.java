@@ -1,7 +1,6 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.peer.PeerLogin;
 
@@ -12,9 +11,7 @@ record NodeLogin(String mechanism, ClientMechanism client, WorkerPool workers)
     public Exchange begin(PeerAddress address) {
         ClientMechanism.Exchange exchange = client.begin(address.host());
         return (challenge, onStep) -> {
-            try {
-                workers.execute(() -> onStep.accept(exchange.next(challenge)));
-            } catch (QueueClosedException _) {
+            if (!workers.tryExecute(() -> onStep.accept(exchange.next(challenge)))) {
                 onStep.accept(new Step.GiveUp("this node stops"));
             }
         };
