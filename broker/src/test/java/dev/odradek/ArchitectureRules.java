@@ -411,7 +411,7 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("base"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("com.github.benmanes.caffeine.."))
-                        .because("the one cache that is bounded by use is base.disk.HandleCache"),
+                        .because("use base.cache.BoundedCache, which is safe to simulate"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.plugin.kafka"))))

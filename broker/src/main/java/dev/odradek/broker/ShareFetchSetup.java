@@ -1,5 +1,6 @@
 package dev.odradek.broker;
 
+import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ShareFetchConfig;
@@ -14,8 +15,6 @@ import dev.odradek.broker.share.ShareFetchService;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigsImage;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +66,9 @@ final class ShareFetchSetup implements AutoCloseable {
         private volatile @Nullable Known last;
 
         private record Known(
-                BrokerConfig broker, ConfigsImage image, Map<String, ShareFetchConfig> groups) {}
+                BrokerConfig broker,
+                ConfigsImage image,
+                BoundedCache<String, ShareFetchConfig> groups) {}
 
         GroupConfigs(LiveConfig live, MetadataCache cluster) {
             this.live = live;
@@ -80,17 +81,14 @@ final class ShareFetchSetup implements AutoCloseable {
             BrokerConfig broker = live.current();
             ConfigsImage image = cluster.image().configs();
             Known known = last;
-            if (known == null
-                    || known.broker() != broker
-                    || known.image() != image
-                    || known.groups().size() >= GROUPS_MAX) {
-                known = new Known(broker, image, new ConcurrentHashMap<>());
+            if (known == null || known.broker() != broker || known.image() != image) {
+                known = new Known(broker, image, new BoundedCache<>(GROUPS_MAX));
                 last = known;
             }
             ShareFetchConfig config = known.groups().get(groupId);
             if (config == null) {
                 config = ShareFetchConfig.of(broker, image.of(ConfigResource.group(groupId)));
-                known.groups().put(groupId, config);
+                known.groups().putIfAbsent(groupId, config);
             }
             return config;
         }

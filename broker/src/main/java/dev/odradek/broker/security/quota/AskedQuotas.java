@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.quota;
 
+import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
@@ -29,7 +30,7 @@ public final class AskedQuotas implements AutoCloseable {
     private final PluggedQuotas plugged;
     private final Clock clock;
     private final WorkerPool workers;
-    private final Map<Client, Answer> answers = new ConcurrentHashMap<>();
+    private final BoundedCache<Client, Answer> answers = new BoundedCache<>(CLIENTS_MAX);
     private final AtomicInteger questions = new AtomicInteger();
 
     private record Client(Principal principal, String id) {}
@@ -112,20 +113,13 @@ public final class AskedQuotas implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        if (answers.size() >= CLIENTS_MAX) {
-            forgetIdle(used);
-        }
-        return answers.computeIfAbsent(client, _ -> Answer.notAsked(clock.nanoTime()));
-    }
-
-    /// Those who are active stay, unless there are too many.
-    private void forgetIdle(UsedQuotas used) {
         long now = clock.nanoTime();
-        answers.values().removeIf(answer -> !answer.isFresh(now));
-        if (answers.size() > CLIENTS_MAX / 2) {
-            answers.clear();
+        if (used.isFull()) {
+            // An active client gets its quota back with the next renewal.
+            answers.removeIf(answer -> answer.first().isDone() && !answer.isFresh(now));
+            used.forgetIdle();
         }
-        used.forgetIdle();
+        return answers.putIfAbsent(client, Answer.notAsked(now));
     }
 
     private void ask(

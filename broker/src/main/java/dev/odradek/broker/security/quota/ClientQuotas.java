@@ -2,6 +2,7 @@ package dev.odradek.broker.security.quota;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -20,7 +21,7 @@ import dev.odradek.wire.message.WriteTxnMarkersRequest;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The quotas of users and clients as they are now. Where nobody has one, a request costs one
@@ -49,7 +50,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
     ///
     /// @param clients what they are for each client that was seen since
     private record Quotas(
-            Map<QuotaKind, QuotaLimits> limits, Map<Client, Map<QuotaKind, Allowance>> clients) {}
+            Map<QuotaKind, QuotaLimits> limits,
+            BoundedCache<Client, Map<QuotaKind, Allowance>> clients) {}
 
     private record Client(String user, String id) {}
 
@@ -80,7 +82,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 limits.put(kind, ofKind);
             }
         }
-        quotas = limits.isEmpty() ? null : new Quotas(limits, new ConcurrentHashMap<>());
+        quotas = limits.isEmpty() ? null : new Quotas(limits, new BoundedCache<>(CLIENTS_MAX));
         used.forgetIdle();
     }
 
@@ -181,9 +183,13 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         if (known != null) {
             return known;
         }
-        if (now.clients().size() >= CLIENTS_MAX || used.isFull()) {
-            now.clients().clear();
-            used.forgetIdle();
+        if (used.isFull()) {
+            Set<QuotaUse> forgotten = used.forgetIdle();
+            now.clients()
+                    .removeIf(allowances ->
+                            allowances.values().stream()
+                                    .map(Allowance::used)
+                                    .anyMatch(forgotten::contains));
         }
         Map<QuotaKind, Allowance> found = new EnumMap<>(QuotaKind.class);
         now.limits()
@@ -194,7 +200,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                     }
                 });
         if (client.id().length() <= REMEMBERED_ID_MAX) {
-            now.clients().put(client, found);
+            now.clients().putIfAbsent(client, found);
         }
         return found;
     }

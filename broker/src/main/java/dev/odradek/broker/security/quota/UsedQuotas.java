@@ -5,8 +5,10 @@ import dev.odradek.base.time.RateLimiter;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.QuotaSettings;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// What was used of each quota. Threads: any.
@@ -89,11 +91,17 @@ final class UsedQuotas {
         return limiters.size() >= fullAt;
     }
 
-    /// Forgets the quotas of which nothing is used now. Whoever keeps an [Allowance] must ask for
-    /// it anew: others may share it.
-    void forgetIdle() {
+    /// Removes the quotas that are idle, and returns them. A caller that has cached an [Allowance]
+    /// of one must look it up again, because other clients may share the quota.
+    Set<QuotaUse> forgetIdle() {
         long now = clock.nanoTime();
-        limiters.values().removeIf(use -> use.limiter().isIdle(now));
+        Set<QuotaUse> forgotten = new HashSet<>();
+        limiters.forEach((quota, use) -> {
+            if (use.limiter().isIdle(now) && limiters.remove(quota, use)) {
+                forgotten.add(use);
+            }
+        });
         fullAt = Math.max(MANY, 2 * limiters.size());
+        return forgotten;
     }
 }

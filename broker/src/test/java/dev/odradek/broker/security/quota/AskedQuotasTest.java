@@ -93,6 +93,20 @@ class AskedQuotasTest {
     }
 
     @Test
+    void activeClientKeepsItsQuotaDuringAFloodOfClientIds() {
+        assertThat(produce("app", 11 * QUOTA)).isEqualTo(10_000);
+        // If the entry were evicted, the failing callback would leave the client without a quota.
+        plugged.isBroken = true;
+
+        for (int i = 0; i < 30_000; i++) {
+            produce("client-" + i, 100);
+            if (i % 1_000 == 0) {
+                assertThat(produce("app", 1)).isGreaterThanOrEqualTo(10_000);
+            }
+        }
+    }
+
+    @Test
     void longClientIdsAreHeldToTheirQuotasToo() {
         String id = "x".repeat(32_000);
         assertThat(produce(id + "1", 11 * QUOTA)).isEqualTo(10_000);

@@ -254,6 +254,20 @@ class ClientQuotasTest {
         assertThat(quotas.limiterCount()).isLessThan(12_000);
     }
 
+    @Test
+    void clientsStillShareAQuotaAfterIdleQuotasWereRemoved() {
+        set.set(ANY, null, QuotaKind.FETCH, QUOTA);
+        set.set("ANONYMOUS", ANY, QuotaKind.PRODUCE, QUOTA);
+        for (int i = 0; i < 25_000; i++) {
+            begin("flood-" + i, new MetadataRequest(), 1);
+            begin("cached", new MetadataRequest(), 1);
+        }
+        assertThat(quotas.limiterCount()).isLessThan(20_000);
+
+        assertThat(produce("new", 2 * QUOTA)).isEqualTo(1_000);
+        assertThat(produce("cached", QUOTA)).isEqualTo(2_000);
+    }
+
     private MutationQuota mutations(int version, boolean isLocal) {
         return quotas.of(
                 new ControllerContext(
