@@ -68,7 +68,7 @@ class BrokerLifeTest {
     }
 
     @Test
-    void aDecisionThatFailsIsMadeAgainAfterGrowingPauses() {
+    void retriesAFailedDecisionWithBackoff() {
         cluster.log.broken = new StackOverflowError("planted");
         cluster.advance(9_000);
         int before = cluster.log.appends;
