@@ -23,7 +23,7 @@ final class PlantedSharePartitionBugs {
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
                             .describedAs("an acquired record stays available to other members")
                             .plantedBy(dropStore("broker.share.Acquisition", "give", "state"))
-                            .foundBy(Law.ONE_HOLDER.toString(), 1, BUILD),
+                            .foundBy(Law.ONE_HOLDER.toString(), 4, BUILD),
                     bug(46, "ACCEPTED_WITHOUT_BEING_WRITTEN")
                             .describedAs("acknowledgements are missing from the persisted state")
                             .plantedBy(dropCall("broker.share.StateMessages", "write", "forEach"))
@@ -43,7 +43,7 @@ final class PlantedSharePartitionBugs {
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, BUILD),
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 14, BUILD),
                     bug(47, "START_OFFSET_NOT_STORED")
                             .describedAs(
                                     "the start offset is not persisted before the first delivery")
@@ -62,7 +62,7 @@ final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknown"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, BUILD));
+                            .foundBy(Law.NOTHING_SKIPPED.toString(), 15, BUILD));
 
     /// Stands in for [ShareStates#write], and reports success without writing.
     static void skipWrite(

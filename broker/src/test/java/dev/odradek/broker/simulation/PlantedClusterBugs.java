@@ -50,7 +50,7 @@ final class PlantedClusterBugs {
                             .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 107, SEARCH),
                     bug(8, "COMMITTED_WITHOUT_ENOUGH_REPLICAS")
                             .describedAs(
-                                    "KIP-966: the high watermark goes on with too few replicas in sync")
+                                    "KIP-966: the high watermark advances although the ISR is too small")
                             .plantedBy(
                                     dropCall(
                                             "broker.partition.PartitionLeader",
@@ -69,7 +69,7 @@ final class PlantedClusterBugs {
                             .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 146, SEARCH),
                     bug(7, "JOINING_REPLICAS_NOT_WAITED_FOR")
                             .describedAs(
-                                    "KIP-841: a replica that the controller may have taken in is not waited for")
+                                    "KIP-841: commits ignore a replica that may already be in the ISR")
                             .plantedBy(
                                     replaceCall(
                                             "broker.partition.Followers",
@@ -83,7 +83,7 @@ final class PlantedClusterBugs {
                             .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 79, SEARCH),
                     bug(17, "UNFLUSHED_RECORDS_FETCHED")
                             .describedAs(
-                                    "KAFKA-10101: a follower tells of records before they are durable")
+                                    "KAFKA-10101: a follower reports records before they are durable")
                             .plantedBy(
                                     replaceCall(
                                             "log.PartitionLog",
@@ -93,7 +93,7 @@ final class PlantedClusterBugs {
                             .foundBy(ReplicationLedger.LEADER_COMPLETENESS, 11, SEARCH),
                     bug(18, "CRASH_TAKEN_FOR_A_CLEAN_STOP")
                             .describedAs(
-                                    "KAFKA-10471: the mark of a clean stop outlives the next start")
+                                    "KAFKA-10471: the clean shutdown marker outlives the next start")
                             .plantedBy(
                                     dropCall(
                                             "log.node.LogDirectory", "deleteCleanMarker", "delete"))
@@ -101,7 +101,7 @@ final class PlantedClusterBugs {
                             .missedByUnitTests(),
                     bug(25, "END_OF_EPOCH_NOT_KNOWN")
                             .describedAs(
-                                    "Redpanda #15112: a leader takes the end of its log for that of every epoch")
+                                    "Redpanda #15112: a leader returns its log end offset for every epoch")
                             .plantedBy(
                                     replaceCall(
                                             "broker.fetch.PartitionReader",
@@ -111,13 +111,12 @@ final class PlantedClusterBugs {
                             .foundBy(ReplicaContents.LOGS_MATCH, 39, SEARCH),
                     bug(23, "FETCHER_ENDS_ON_AN_ERROR")
                             .describedAs(
-                                    "KAFKA-4384: a partition that could not be followed once is followed no more")
+                                    "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
                             .foundBy(ClusterWorld.PROGRESS, 4, LONG),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
-                            .describedAs(
-                                    "AutoMQ #437: the state of producers does not move with the leadership")
+                            .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
                                     replaceCall(
                                             "log.LogAppender",
@@ -127,13 +126,14 @@ final class PlantedClusterBugs {
                             .foundBy(History.WRITTEN_ONCE, 1, LONG)
                             .missedByUnitTests(),
                     bug(36, "DUPLICATE_TAKEN_FOR_NEW")
-                            .describedAs("Redpanda #3038: a batch that is sent again is not known")
+                            .describedAs(
+                                    "Redpanda #3038: a retried batch is not recognized as a duplicate")
                             .plantedBy(
                                     dropCall("log.producer.ProducerStates", "check", "duplicateOf"))
-                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 1, BUILD),
+                            .foundBy(IdempotentProducer.SEQUENCES_GAPLESS, 1, LONG),
                     bug(36, "DUPLICATE_ANSWERED_WITH_ANOTHER_OFFSET")
                             .describedAs(
-                                    "Redpanda #3038: a batch that is sent again is answered with the offset behind it")
+                                    "Redpanda #3038: the response to a retried batch has the wrong offset")
                             .plantedBy(
                                     new CodeEdit(
                                             CodeEdit.Kind.CALL,
@@ -145,13 +145,13 @@ final class PlantedClusterBugs {
                             .foundBy(History.WRITTEN_ONCE, 1, LONG),
                     bug(30, "PRODUCERS_NOT_TRUNCATED")
                             .describedAs(
-                                    "KAFKA-7298: a truncation leaves the state of producers where it was")
+                                    "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
                             .foundBy(ClusterWorld.PROGRESS, 9, LONG)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
-                                    "Redpanda #9711: recovery passes over what was truncated and written anew")
+                                    "Redpanda #9711: recovery skips offsets that were truncated and rewritten")
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "atMost"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))

@@ -20,32 +20,35 @@ final class PlantedGroupBugs {
             List.of(
                     bug(REBALANCES, "GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
-                                    "KIP-848: a partition is given away that another member still has")
+                                    "KIP-848: a partition is assigned while another member still owns it")
                             .plantedBy(dropCall(RECONCILIATION, "advance", "isOwned"))
                             .foundBy(GroupHistory.ONE_OWNER, 1, LONG),
                     bug(REBALANCES, "REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
-                                    "KIP-848: what a member is asked to give up counts as given up")
+                                    "KIP-848: a revocation counts before the member confirms it")
                             .plantedBy(dropCall(RECONCILIATION, "advance", "mayHave"))
                             .foundBy(GroupHistory.ONE_OWNER, 35, SEARCH),
                     bug(MOVED_COORDINATORS, "SESSIONS_FORGOTTEN")
                             .describedAs(
-                                    "KAFKA-12890: a new coordinator waits for ever for members that are gone")
+                                    "KAFKA-12890: a new coordinator never expires dead members")
                             .plantedBy(
                                     dropCall("groups.consumer.ConsumerGroups", "onLoaded", "await"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
-                            .describedAs("KAFKA-12890: the same in the classic protocol")
+                            .describedAs(
+                                    "KAFKA-12890: a new coordinator never expires dead classic members")
                             .plantedBy(
                                     dropCall(
                                             "groups.classic.ClassicProtocol", "onLoaded", "extend"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
                     bug(REBALANCES, "PARTITIONS_OF_THE_GONE_KEPT")
-                            .describedAs("KAFKA-8069: nobody gets what a member had that is gone")
+                            .describedAs(
+                                    "KAFKA-8069: the partitions of a removed member are not reassigned")
                             .plantedBy(dropCall("groups.consumer.Members", "remove", "raiseEpoch"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(REBALANCES, "PARTITIONS_OF_THE_SILENT_KEPT")
-                            .describedAs("KAFKA-8069: the same in the classic protocol")
+                            .describedAs(
+                                    "KAFKA-8069: an expired classic member causes no rebalance")
                             .plantedBy(
                                     dropCall(
                                             "groups.classic.Rebalances",
@@ -53,7 +56,7 @@ final class PlantedGroupBugs {
                                             "advance"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 10, SEARCH),
                     bug(REBALANCES, "NEW_PARTITIONS_NOT_SEEN")
-                            .describedAs("KIP-848: nobody reads the partitions that a topic gets")
+                            .describedAs("KIP-848: added partitions are never assigned")
                             .plantedBy(
                                     dropCall(
                                             "groups.consumer.TargetAssignments",
@@ -62,8 +65,7 @@ final class PlantedGroupBugs {
                                             "dev.odradek.groups.heartbeat.KnownTopicHashes"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
                     bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
-                            .describedAs(
-                                    "KIP-848: members of the classic protocol do not hear of a rebalance")
+                            .describedAs("KIP-848: classic members are not notified of a rebalance")
                             .plantedBy(
                                     dropCall(
                                             "groups.consumer.ClassicMembers",
@@ -72,7 +74,7 @@ final class PlantedGroupBugs {
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
                             .describedAs(
-                                    "AutoMQ #437: what groups have and have committed does not move with the leadership")
+                                    "AutoMQ #437: a new coordinator does not load groups and offsets")
                             .plantedBy(
                                     dropCall(
                                             "broker.coordinator.ShardLoader",
@@ -81,12 +83,12 @@ final class PlantedGroupBugs {
                             .foundBy(GroupHistory.OFFSETS_KEPT, 1, LONG),
                     bug(REBALANCES, "TASK_GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
-                                    "KIP-1071: a task is given away that another member still works on")
+                                    "KIP-1071: a task is assigned while another member still runs it")
                             .plantedBy(dropCall(TASK_RECONCILIATION, "withNew", "isActive"))
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
-                                    "KIP-1071: what a member is asked to give up counts as given up")
+                                    "KIP-1071: a revocation counts before the member confirms it")
                             .plantedBy(
                                     replaceCall(
                                             "groups.streams.TaskOwners",
@@ -101,7 +103,7 @@ final class PlantedGroupBugs {
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 41, SEARCH),
                     bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
                             .describedAs(
-                                    "KIP-1071: a standby task goes to nobody who has not had the task before")
+                                    "KIP-1071: a standby task is assigned only to previous owners")
                             .plantedBy(
                                     dropCall(
                                             "groups.streams.StickyTaskAssignor",
@@ -110,19 +112,19 @@ final class PlantedGroupBugs {
                             .foundBy(GroupHistory.GROUPS_SETTLE, 19, SEARCH),
                     bug(REBALANCES, "TASKS_OF_THE_GONE_KEPT")
                             .describedAs(
-                                    "KAFKA-8069: nobody gets the tasks of a thread that is gone")
+                                    "KAFKA-8069: the tasks of a removed thread are not reassigned")
                             .plantedBy(
                                     dropCall("groups.streams.StreamsMembers", "remove", "append"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 41, SEARCH),
                     bug(MOVED_COORDINATORS, "STREAMS_SESSIONS_FORGOTTEN")
                             .describedAs(
-                                    "KAFKA-12890: a new coordinator waits for ever for threads that are gone")
+                                    "KAFKA-12890: a new coordinator never expires dead threads")
                             .plantedBy(
                                     dropCall("groups.streams.StreamsGroups", "onLoaded", "await"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(REBALANCES, "NEW_TASKS_NOT_SEEN")
                             .describedAs(
-                                    "KIP-1071: nobody gets the tasks of partitions that a topic gets")
+                                    "KIP-1071: the tasks of added partitions are never assigned")
                             .plantedBy(
                                     dropCall(
                                             "groups.streams.MemberReport",

@@ -22,17 +22,16 @@ final class PlantedShareBugs {
             List.of(
                     bug(SHARE_GROUPS, "GAPS_IN_THE_STATE_SKIPPED")
                             .describedAs(
-                                    "KAFKA-18494: a new leader passes over records that the last one handed out and wrote nothing of")
+                                    "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 4, LONG),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
-                                    "KAFKA-18084: released records are handed out before the release is kept")
+                                    "KAFKA-18084: released records are delivered before the release is persisted")
                             .plantedBy(dropLoad("broker.share.Stretch", "isAvailable", "change"))
                             .foundBy(Law.ONE_HOLDER.toString(), 2, LONG),
                     bug(SHARE_GROUPS, "HELD_WITHOUT_A_TIME_LIMIT")
-                            .describedAs(
-                                    "KAFKA-18084: nobody takes back what a member has and says nothing of")
+                            .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 2, LONG),
@@ -43,7 +42,7 @@ final class PlantedShareBugs {
                             .foundBy(SharePartitionWork.LEADERS_FENCED, 1, LONG),
                     bug(SHARE_GROUPS, "DELIVERIES_NOT_COUNTED")
                             .describedAs(
-                                    "KAFKA-19972: deliveries do not count, and a record that ends its consumers comes for ever")
+                                    "KAFKA-19972: deliveries are not counted, so a poison record never expires")
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "give", "deliveryCount"))
                             .foundBy(Law.DELIVERY_LIMIT.toString(), 1, LONG),

@@ -35,7 +35,7 @@ final class PlantedSlowBugs {
                                             "broker.replica.BusyDirectories$Directory",
                                             "onLate",
                                             "isLate"))
-                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 1, LONG),
+                            .foundBy(LatencyProbe.HEALTHY_REQUESTS_SERVED, 1, BUILD),
                     bug(ENTRY, "BACKGROUND_WORKERS_SHARED")
                             .describedAs(
                                     "all directories share the workers that flush in the background")
@@ -85,7 +85,8 @@ final class PlantedSlowBugs {
                                             "mayWithdraw"))
                             .foundBy(IsolationChecks.STALLED_DIRECTORY_FAILS, 4, LONG),
                     bug(ENTRY, "LAST_REPLICA_FAILED")
-                            .describedAs("a stalled directory fails although nobody can take over")
+                            .describedAs(
+                                    "a stalled directory fails although no other replica can take over")
                             .plantedBy(
                                     dropCall(
                                             "broker.metadata.DirectoryHandover",
@@ -100,7 +101,7 @@ final class PlantedSlowBugs {
                                             "broker.request.ProduceAnswer",
                                             "countDown",
                                             "finished"))
-                            .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, LONG),
+                            .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD),
                     bug(ENTRY, "FRAME_LEAKS")
                             .describedAs("an append never releases its reference to the request")
                             .plantedBy(

@@ -17,8 +17,7 @@ final class PlantedTransactionBugs {
     static final List<PlantedBug> ALL =
             List.of(
                     bug(27, "LATE_RECORDS_TAKEN")
-                            .describedAs(
-                                    "KAFKA-14402: records that come after the end of their transaction open another one")
+                            .describedAs("KAFKA-14402: late records open a new transaction")
                             .plantedBy(
                                     dropCall(
                                             PRODUCERS,
@@ -32,7 +31,7 @@ final class PlantedTransactionBugs {
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 3, LONG),
                     bug(27, "UNSTABLE_OFFSETS_READ")
                             .describedAs(
-                                    "KIP-447: a group is told its offset while a transaction that changes it is ending")
+                                    "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
                             .plantedBy(dropCall("groups.offsets.OffsetFetch", "fetchAsked", "has"))
                             .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 25, SEARCH),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
@@ -55,7 +54,7 @@ final class PlantedTransactionBugs {
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 65, SEARCH),
                     bug(28, "EPOCH_STARTS_OVER")
                             .describedAs(
-                                    "KAFKA-18660: the epoch after a transaction is none above that of the transaction")
+                                    "KAFKA-18660: the producer epoch is reset when a transaction ends")
                             .plantedBy(
                                     dropCall(
                                             "groups.transaction.TransactionMetadata",
@@ -63,8 +62,7 @@ final class PlantedTransactionBugs {
                                             "epochAbove"))
                             .foundBy(TransactionHistory.EPOCHS_MONOTONE, 1, LONG),
                     bug(33, "MARKERS_SENT_ONCE")
-                            .describedAs(
-                                    "KAFKA-16352: a marker that one broker refused is never written")
+                            .describedAs("KAFKA-16352: a rejected marker is not retried")
                             .plantedBy(
                                     dropCall("groups.transaction.Endings", "onAnswer", "schedule"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 6, LONG),
@@ -90,16 +88,16 @@ final class PlantedTransactionBugs {
                             .foundBy(TransactionHistory.WHOLE_OR_NOT_AT_ALL, 13, SEARCH),
                     bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
                             .describedAs(
-                                    "KAFKA-16352: a new coordinator does not go on with what the last one had decided")
+                                    "KAFKA-16352: a new coordinator does not complete prepared transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "whenCommitted"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 5, LONG),
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
-                                    "KAFKA-8803: a new coordinator lets open transactions take as long as they like")
+                                    "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "watch"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
                     bug(34, "NO_TIMEOUT")
-                            .describedAs("KAFKA-8803: a transaction never takes too long")
+                            .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(
                                     dropCall(
                                             "groups.transaction.AddPartitionsToTxn",
@@ -108,7 +106,7 @@ final class PlantedTransactionBugs {
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(
-                                    "KAFKA-7866: readers do not hear which records were aborted")
+                                    "KAFKA-7866: fetch responses omit the aborted transactions")
                             .plantedBy(
                                     dropCall(
                                             "broker.fetch.PartitionReader",
@@ -118,7 +116,7 @@ final class PlantedTransactionBugs {
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
                     bug(34, "UNDECIDED_RECORDS_READ")
                             .describedAs(
-                                    "KAFKA-7866: the last stable offset goes on past open transactions")
+                                    "KAFKA-7866: the last stable offset advances past open transactions")
                             .plantedBy(
                                     replaceCall(
                                             "log.LogState",
@@ -128,7 +126,7 @@ final class PlantedTransactionBugs {
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 1, LONG),
                     bug(36, "DECIDED_OFFSETS_NOT_LOADED")
                             .describedAs(
-                                    "AutoMQ #437: what transactions have committed for groups does not move with the leadership")
+                                    "AutoMQ #437: a new coordinator loses offsets committed in transactions")
                             .plantedBy(
                                     dropCall(
                                             "broker.coordinator.ShardLoader",

@@ -3,6 +3,7 @@ package dev.odradek.groups.consumer;
 import static dev.odradek.sim.planted.CodeEdit.dropCall;
 import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
+import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
 import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
@@ -35,7 +36,7 @@ final class PlantedConsumerGroupBugs {
                     bug(38, "NO_REBALANCE_WHEN_A_MEMBER_GOES")
                             .describedAs("the partitions of a removed member are not reassigned")
                             .plantedBy(dropCall("groups.consumer.Members", "remove", "raiseEpoch"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD));
+                            .foundBy(Law.SETTLES.name(), 2, BUILD));
 
     /// For [SubscriptionSchedule].
     static final List<PlantedBug> IN_SUBSCRIPTIONS =
@@ -48,7 +49,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.RegexSubscriptions",
                                             "onResolved",
                                             "hasUnsubscribedTargets"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD),
+                            .foundBy(Law.SETTLES.name(), 95, LONG),
                     bug(38, "NO_ASSIGNMENT_AMONG_CLASSIC_MEMBERS")
                             .describedAs(
                                     "a group with only classic members computes no new assignment")
@@ -57,7 +58,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "assign"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD),
+                            .foundBy(Law.SETTLES.name(), 3, BUILD),
                     bug(38, "TOPICS_UNWATCHED_AMONG_CLASSIC_MEMBERS")
                             .describedAs("a group with only classic members ignores topic changes")
                             .plantedBy(
@@ -65,7 +66,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "raiseEpoch"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD));
+                            .foundBy(Law.SETTLES.name(), 3, BUILD));
 
     private PlantedConsumerGroupBugs() {}
 }

@@ -27,19 +27,19 @@ final class PlantedLogBugs {
             List.of(
                     bug(17, "SEGMENT_NAME_NOT_SYNCED")
                             .describedAs(
-                                    "KAFKA-3968: a flush leaves the name of a new segment to chance")
+                                    "KAFKA-3968: a flush does not sync the name of a new segment")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 117, LONG)
                             .missedByUnitTests(),
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
-                                    "KAFKA-3968, one level up: a flush leaves the name of a new log's directory to chance")
+                                    "KAFKA-3968: a flush does not sync the name of a new log's directory")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "forceRoot"))
                             .foundBy(FLUSHED_LOG_KEPT.name(), 91, LONG)
                             .missedByUnitTests(),
                     bug(17, "TOPIC_ID_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-3968's like: records are durable before what says whose they are")
+                                    "like KAFKA-3968: records are durable before their topic ID")
                             .plantedBy(
                                     dropCall(
                                             "log.LogFlush",
@@ -50,7 +50,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(17, "RECOVERED_RECORDS_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-10101: what a recovery found is served before it is durable")
+                                    "KAFKA-10101: recovered records are served before they are durable")
                             .plantedBy(dropCall("log.recover.LogRecovery", "run", "forceFrom"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 323, LONG)
                             .missedByUnitTests(),
@@ -77,7 +77,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(16, "EPOCHS_OF_ROLLED_SEGMENTS_LOST")
                             .describedAs(
-                                    "KAFKA-16541's like: a process crash loses the unflushed epochs of rolled segments")
+                                    "like KAFKA-16541: a process crash loses the unflushed epochs of rolled segments")
                             .plantedBy(
                                     dropCall(
                                             "log.recover.LogRecovery",
@@ -109,7 +109,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(18, "CLEAN_MARK_COMES_BACK")
                             .describedAs(
-                                    "KAFKA-10471: a crash after a clean stop is taken for that stop")
+                                    "KAFKA-10471: the clean shutdown marker reappears after a crash")
                             .plantedBy(
                                     dropCall(
                                             "log.checkpoint.CleanShutdownMarker",
@@ -119,7 +119,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
-                                    "Redpanda #9711: recovery passes over a segment that was truncated and written anew")
+                                    "Redpanda #9711: recovery skips a segment that was truncated and rewritten")
                             .plantedBy(
                                     dropCall("log.LogTrimmer", "truncateTo", "atMost"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
@@ -127,7 +127,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(19, "FLUSH_FAILURE_FORGOTTEN")
                             .describedAs(
-                                    "KAFKA-10778: after a failed flush the log goes on as if nothing were lost")
+                                    "KAFKA-10778: the log accepts appends after a failed flush")
                             .plantedBy(
                                     dropStore("log.LogFlush", "force", "failed"),
                                     dropCall("log.LogFlush", "flushRolledSoon", "failed"))
@@ -135,7 +135,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(25, "EPOCHS_OF_LOST_RECORDS")
                             .describedAs(
-                                    "Redpanda #15112: epochs whose records a crash took are answered for")
+                                    "Redpanda #15112: recovery keeps the epochs of lost records")
                             .plantedBy(
                                     replaceCall(
                                             "log.recover.LogRecovery",
@@ -145,8 +145,7 @@ final class PlantedLogBugs {
                             .foundBy(RECOVERY_REPEATABLE.name(), 333, LONG)
                             .missedByUnitTests(),
                     bug(3, "TRUNCATION_NOT_FLUSHED")
-                            .describedAs(
-                                    "KAFKA-7164: what a follower has truncated comes back behind what it fetched since")
+                            .describedAs("KAFKA-7164: truncated records reappear after newer ones")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "forceTruncation"))
                             .foundBy(RECOVERED_RECORDS_MATCH.name(), 2, BUILD)
                             .missedByUnitTests(),
@@ -163,7 +162,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(30, "SNAPSHOT_OF_LOST_RECORDS")
                             .describedAs(
-                                    "KAFKA-7298: producers are restored from a snapshot of records that are gone")
+                                    "KAFKA-7298: producers are restored from a snapshot of lost records")
                             .plantedBy(
                                     dropCall(
                                             "log.producer.ProducerStates",
@@ -173,13 +172,13 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-9892: the producers of a clean stop are gone after a power cut")
+                                    "KAFKA-9892: a power cut loses the producer snapshot of a clean shutdown")
                             .plantedBy(dropCall("log.LogUpkeep", "close", "syncDirectory"))
                             .foundBy(PRODUCERS_MATCH.name(), 62, LONG)
                             .missedByUnitTests(),
                     bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")
                             .describedAs(
-                                    "KAFKA-16424: checkpoints outlive their log and are taken for those of the next one")
+                                    "KAFKA-16424: a new log inherits the checkpoints of a deleted one")
                             .plantedBy(
                                     dropCall(
                                             "log.node.LogCheckpoints",
@@ -193,19 +192,19 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(35, "CLEANED_FOR_WHAT_IS_NOT_DURABLE")
                             .describedAs(
-                                    "KAFKA-5490 in a power cut: it takes the newer batch that made the older one go")
+                                    "KAFKA-5490: the cleaner drops a batch before its successor is durable")
                             .plantedBy(dropCall("log.compact.Cleaning", "endScan", "makeDurable"))
                             .foundBy(PRODUCERS_MATCH.name(), 11004, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SWAP_NOT_SYNCED")
                             .describedAs(
-                                    "KAFKA-3968 in the cleaner: names of a swap come in any order after a power cut")
+                                    "KAFKA-3968 in the cleaner: the renames of a swap are not synced")
                             .plantedBy(dropCall("log.LogCompaction", "swap", "syncDirectory"))
                             .foundBy(LOOKUPS_MATCH.name(), 15847, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "CLEANED_SEGMENT_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-10101 in the cleaner: a segment takes others' place before it is durable")
+                                    "KAFKA-10101 in the cleaner: a segment is swapped in before it is durable")
                             .plantedBy(dropCall("log.compact.GroupRewrite", "finish", "force"))
                             .foundBy(LOOKUPS_MATCH.name(), 246, LONG)
                             .missedByUnitTests());
@@ -215,18 +214,18 @@ final class PlantedLogBugs {
             List.of(
                     bug(19, "FILE_SYSTEM_TAKEN_AT_ITS_WORD")
                             .describedAs(
-                                    "PostgreSQL's fsync of 2018: a write-back that another process was told of is missed")
+                                    "PostgreSQL's fsync of 2018: an error that another process consumed is missed")
                             .plantedBy(
                                     replaceCall(
                                             "log.node.GroupFlush",
                                             "flush",
                                             "flush",
                                             "log.node.PlantedCode#flushAndBelieve"))
-                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, LONG)
+                            .foundBy(FLUSHED_RECORDS_KEPT.name(), 10, BUILD)
                             .missedByUnitTests(),
                     bug(19, "FAILURE_BEFORE_THE_START_MISSED")
                             .describedAs(
-                                    "PostgreSQL's fsync of 2018: nobody asks for what failed while no process had the file")
+                                    "PostgreSQL's fsync of 2018: an error from before the start is missed")
                             .plantedBy(
                                     dropCall(
                                             "log.LogUpkeep",
@@ -236,7 +235,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(19, "REFUSED_WRITES_NOT_REPEATED")
                             .describedAs(
-                                    "PostgreSQL's fsync of 2018: a restart flushes again, and takes that for durable")
+                                    "PostgreSQL's fsync of 2018: a restart trusts a second flush of failed writes")
                             .plantedBy(
                                     dropCall("log.recover.LogRecovery", "force", "mayHideRefused"),
                                     dropCall("log.recover.LogRecovery", "force", "forceAgain"))
@@ -244,7 +243,7 @@ final class PlantedLogBugs {
                             .missedByUnitTests(),
                     bug(19, "WRITES_OF_THE_DEAD_NOT_REPEATED")
                             .describedAs(
-                                    "PostgreSQL's fsync of 2018: who was told of a failure died before he could pass it on")
+                                    "PostgreSQL's fsync of 2018: an error is lost with the process that saw it")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "repeatWrites"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 7, BUILD)
                             .missedByUnitTests());

@@ -32,7 +32,7 @@ final class PlantedQuorumBugs {
                             .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
                     bug(16, "VOTE_NOT_DURABLE")
                             .describedAs(
-                                    "KAFKA-16541, in the quorum: `quorum-state` is renamed into place before it is flushed")
+                                    "KAFKA-16541: `quorum-state` is renamed into place before it is flushed")
                             .plantedBy(
                                     replaceCall(
                                             "raft.store.QuorumStateFile",
@@ -43,7 +43,7 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(17, "FETCHED_NOT_DURABLE")
                             .describedAs(
-                                    "KAFKA-10101, in the quorum: what a voter fetched counts before it is durable")
+                                    "KAFKA-10101: fetched records count before they are durable")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.Following",
@@ -59,7 +59,7 @@ final class PlantedQuorumBugs {
                             .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
                     bug(3, "FOREIGN_TAIL_NOT_NOTICED")
                             .describedAs(
-                                    "KAFKA-7164, in the quorum: a voter that missed an epoch keeps what only it has")
+                                    "KAFKA-7164: a voter that missed an epoch keeps its diverged records")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.ValidOffsetAndEpoch",
@@ -69,7 +69,7 @@ final class PlantedQuorumBugs {
                             .foundBy(Ledger.COMMITTED_PREFIX, 1, BUILD),
                     bug(2, "LEADERS_EPOCH_NOT_COMPARED")
                             .describedAs(
-                                    "KIP-279, in the quorum: a truncation trusts the leader's end of an epoch unknown here")
+                                    "KIP-279: a truncation trusts the leader's end offset of an unknown epoch")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.Following",
@@ -80,21 +80,20 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-9892, in the quorum: the log goes for a snapshot that is not durable")
+                                    "KAFKA-9892: the log is deleted before its snapshot is durable")
                             .plantedBy(
                                     dropCall("raft.store.SnapshotWriter", "finish", "force"),
                                     dropCall("raft.store.SnapshotDownload", "finish", "force"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
+                            .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
                             .missedByUnitTests(),
                     bug(17, "METADATA_SEGMENT_NAME_NOT_SYNCED")
-                            .describedAs(
-                                    "KAFKA-3968, in the quorum: the name of a new segment is left to chance")
+                            .describedAs("KAFKA-3968: the name of a new segment is not synced")
                             .plantedBy(dropCall("log.LogFlush", "forceFiles", "syncDirectory"))
-                            .foundBy(Ledger.COMMITTED_PREFIX, 19, LONG)
+                            .foundBy(nameOf(LeaderCompleteness.class), 24, LONG)
                             .missedByUnitTests(),
                     bug(1, "VOTER_TRUNCATES_TO_ITS_HIGH_WATERMARK")
                             .describedAs(
-                                    "KIP-101, in the quorum: a voter that parted from the leader truncates to its high watermark")
+                                    "KIP-101: a diverged voter truncates to its high watermark")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.Following",
@@ -104,7 +103,7 @@ final class PlantedQuorumBugs {
                             .foundBy(nameOf(LeaderCompleteness.class), 23, LONG),
                     bug(9, "COMMITTED_BEFORE_DIVERGENCE")
                             .describedAs(
-                                    "KAFKA-14704, in the quorum: a voter takes the leader's high watermark before it has truncated")
+                                    "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.Following",
@@ -120,7 +119,7 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(14, "EPOCH_START_COUNTS_AS_COMMITTED")
                             .describedAs(
-                                    "KAFKA-12619 as it was mended first, one off: committed is all up to the epoch's start, not behind it")
+                                    "KAFKA-12619, off by one: a leader commits up to the start of its epoch")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.QuorumState",
@@ -129,8 +128,7 @@ final class PlantedQuorumBugs {
                                             "raft.core.PlantedCore#offsetBefore"))
                             .foundBy(nameOf(OwnEpochCommitted.class), 1, BUILD),
                     bug(16, "VOTE_NAME_NOT_SYNCED")
-                            .describedAs(
-                                    "KAFKA-16541, in the quorum: the rename of `quorum-state` is left to chance")
+                            .describedAs("KAFKA-16541: the rename of `quorum-state` is not synced")
                             .plantedBy(
                                     replaceCall(
                                             "raft.store.QuorumStateFile",
@@ -141,7 +139,7 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(17, "LEADERS_RECORDS_NOT_DURABLE")
                             .describedAs(
-                                    "KAFKA-10101, in the quorum: what a leader wrote counts before it is durable")
+                                    "KAFKA-10101: a leader's records count before they are durable")
                             .plantedBy(
                                     replaceCall(
                                             "raft.driver.QuorumLoop",
@@ -152,18 +150,18 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(17, "DOWNLOADED_SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
-                                    "KAFKA-9892, in the quorum: the log gives way to a fetched snapshot that is not durable")
+                                    "KAFKA-9892: a fetched snapshot replaces the log before it is durable")
                             .plantedBy(
                                     dropCall("raft.store.SnapshotDownload", "finish", "force"),
                                     dropCall(
                                             "raft.store.SnapshotDownload",
                                             "finish",
                                             "syncDirectory"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 2, LONG)
+                            .foundBy(QuorumWorld.FILES_INTACT, 1, LONG)
                             .missedByUnitTests(),
                     bug(25, "LEADER_BEFORE_ALL_IS_APPLIED")
                             .describedAs(
-                                    "Redpanda #5090, in the quorum: a leader acts before it has applied what was committed")
+                                    "Redpanda #5090: a leader acts before it has applied what was committed")
                             .plantedBy(
                                     replaceCall(
                                             "raft.driver.ListenerFeeds",
@@ -174,13 +172,12 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(11, "START_NOT_MOVED")
                             .describedAs(
-                                    "KAFKA-9491, in the quorum: a full truncation leaves the log's start where it was")
+                                    "KAFKA-9491: a full truncation leaves the log's start where it was")
                             .plantedBy(dropStore("log.LogTrimmer", "restartAt", "startOffset"))
                             .foundBy(QuorumWorld.FILES_INTACT, 6, LONG)
                             .missedByUnitTests(),
                     bug(23, "FETCHES_END_ON_AN_ERROR")
-                            .describedAs(
-                                    "KAFKA-4384, in the quorum: who failed to reach its leader once never asks it again")
+                            .describedAs("KAFKA-4384: a follower never retries a failed fetch")
                             .plantedBy(
                                     replaceCall(
                                             "raft.core.RaftCore",
@@ -189,14 +186,13 @@ final class PlantedQuorumBugs {
                                             "raft.core.PlantedCore#neverAskedAgain"))
                             .foundBy(QuorumWorld.PROGRESS, 4, LONG),
                     bug(25, "TRUNCATED_BATCHES_REMEMBERED")
-                            .describedAs(
-                                    "Redpanda #29849, in the quorum: what is kept of the log in memory outlives a truncation")
+                            .describedAs("Redpanda #29849: cached batches outlive a truncation")
                             .plantedBy(dropCall("raft.driver.QuorumLoop", "changeLeader", "forget"))
-                            .foundBy(QuorumWorld.FILES_INTACT, 1, LONG)
+                            .foundBy(Ledger.COMMITTED_PREFIX, 1, LONG)
                             .missedByUnitTests(),
                     bug(17, "QUORUM_DIRECTORY_NAME_NOT_SYNCED")
                             .describedAs(
-                                    "KAFKA-3968, one level up: the name of the quorum's directory is left to chance")
+                                    "KAFKA-3968: the name of the quorum's directory is not synced")
                             .plantedBy(
                                     dropCall(
                                             "raft.store.QuorumStateFile", "write", "syncDirectory"))
@@ -204,14 +200,14 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(16, "FOLLOWED_EPOCH_NOT_KEPT")
                             .describedAs(
-                                    "KAFKA-16541, in the quorum: the epoch in which a voter follows is not written")
+                                    "KAFKA-16541: the epoch in which a voter follows is not written")
                             .plantedBy(
                                     dropCall("raft.core.QuorumState", "becomeFollower", "persist"))
                             .foundBy(nameOf(MonotoneEpoch.class), 2, LONG)
                             .missedByUnitTests(),
                     bug(11, "LOG_KEPT_BESIDE_A_LATER_SNAPSHOT")
                             .describedAs(
-                                    "KAFKA-12153, in the quorum: a log that ends before its snapshot goes on where it ended")
+                                    "KAFKA-12153: a log that ends before its snapshot continues at its old end")
                             .plantedBy(
                                     dropCall(
                                             "raft.store.MetadataStore",
@@ -221,13 +217,13 @@ final class PlantedQuorumBugs {
                             .missedByUnitTests(),
                     bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
                             .describedAs(
-                                    "KAFKA-12153, in the quorum: a log that starts over behind a snapshot keeps its old epochs")
+                                    "KAFKA-12153: a log that restarts after a snapshot keeps its old epochs")
                             .plantedBy(dropStore("log.LogTrimmer", "restartAt", "epochs"))
                             .foundBy(QuorumWorld.PROGRESS, 3, LONG)
                             .missedByUnitTests(),
                     bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
-                                    "Redpanda #9711, in the quorum: what is written anew behind a truncation counts as flushed")
+                                    "Redpanda #9711: records written after a truncation count as flushed")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "atMost"))
                             .foundBy(nameOf(LeaderCompleteness.class), 132, SEARCH)
                             .missedByUnitTests());

@@ -50,7 +50,7 @@ final class PlantingJvm {
     }
 
     private static List<String> javaCommand(Path directory) throws IOException {
-        Path noLogging = Files.writeString(directory.resolve("logging.properties"), ".level=OFF");
+        Path noLogging = Files.writeString(directory.resolve("logging.properties"), "handlers=");
         List<String> command =
                 new ArrayList<>(
                         List.of(
