@@ -114,7 +114,7 @@ final class PlantedClusterBugs {
                                     "KAFKA-4384: a follower never retries a partition after a fetch error")
                             .plantedBy(
                                     dropCall("broker.replica.PausedPartitions", "pause", "resume"))
-                            .foundBy(ClusterWorld.PROGRESS, 4, LONG),
+                            .foundBy(ClusterWorld.PROGRESS, 4, SEARCH),
                     bug(36, "PRODUCERS_UNKNOWN_TO_FOLLOWERS")
                             .describedAs("AutoMQ #437: followers do not track producer state")
                             .plantedBy(
@@ -147,7 +147,7 @@ final class PlantedClusterBugs {
                             .describedAs(
                                     "KAFKA-7298: a truncation does not reload the producer state")
                             .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "reload"))
-                            .foundBy(ClusterWorld.PROGRESS, 9, LONG)
+                            .foundBy(ClusterWorld.PROGRESS, 9, SEARCH)
                             .missedByUnitTests(),
                     bug(18, "TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(

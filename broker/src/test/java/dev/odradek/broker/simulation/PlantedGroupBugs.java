@@ -85,7 +85,7 @@ final class PlantedGroupBugs {
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
                             .plantedBy(dropCall(TASK_RECONCILIATION, "withNew", "isActive"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, LONG),
+                            .foundBy(GroupHistory.ONE_OWNER, 6, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
                                     "KIP-1071: a revocation counts before the member confirms it")
@@ -95,7 +95,7 @@ final class PlantedGroupBugs {
                                             "changed",
                                             "revoking",
                                             "groups.streams.PlantedTasks#givenUpAtOnce"))
-                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, LONG),
+                            .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")

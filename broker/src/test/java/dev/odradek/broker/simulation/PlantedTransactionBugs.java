@@ -75,7 +75,7 @@ final class PlantedTransactionBugs {
                                             "onAnswer",
                                             "isSettled",
                                             "groups.transaction.PlantedTransactions#isAnswered"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 9, LONG),
+                            .foundBy(TransactionHistory.ABORTED_UNREAD, 9, LONG),
                     bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
                             .describedAs(
                                     "KAFKA-10080: markers are written before the decision is replicated")
@@ -95,7 +95,7 @@ final class PlantedTransactionBugs {
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
                             .plantedBy(dropCall(COORDINATOR, "onLoaded", "watch"))
-                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
+                            .foundBy(ClusterWorld.TRANSACTIONS_END, 3, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
                             .plantedBy(

@@ -76,7 +76,7 @@ final class PlantedQuorumBugs {
                                             "onFetchAnswered",
                                             "agreement",
                                             "raft.core.PlantedCore#leadersEnd"))
-                            .foundBy(QuorumWorld.PROGRESS, 23, LONG)
+                            .foundBy(QuorumWorld.PROGRESS, 23, SEARCH)
                             .missedByUnitTests(),
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
@@ -100,7 +100,7 @@ final class PlantedQuorumBugs {
                                             "onFetchAnswered",
                                             "truncate",
                                             "raft.core.PlantedCore#truncateToHighWatermark"))
-                            .foundBy(nameOf(LeaderCompleteness.class), 23, LONG),
+                            .foundBy(nameOf(LeaderCompleteness.class), 23, SEARCH),
                     bug(9, "COMMITTED_BEFORE_DIVERGENCE")
                             .describedAs(
                                     "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")
