@@ -61,9 +61,15 @@ public final class CompactedTopics {
     /// What the node's properties must say.
     public static Map<String, String> settings() {
         return Map.of(
-                "auto.create.topics.enable", "false",
-                "log.cleaner.backoff.ms", "100",
-                "log.cleaner.threads", "2");
+                "auto.create.topics.enable",
+                "false",
+                "log.cleaner.backoff.ms",
+                "100",
+                "log.cleaner.threads",
+                "2",
+                // Kafka clears this buffer for each log that it cleans.
+                "log.cleaner.dedupe.buffer.size",
+                "4000000");
     }
 
     /// Makes the topics and fills them: one for each codec, one that also deletes, and one that is
