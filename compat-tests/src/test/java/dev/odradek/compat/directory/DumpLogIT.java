@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Apache Kafka's dump tool reads every file of a data directory without complaint.
+@Tag("long")
 class DumpLogIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     // That -1 is followed by the first offset the tool says of every segment but the first, Kafka's
@@ -40,7 +41,6 @@ class DumpLogIT {
     }
 
     /// Whoever recovers builds the indexes again, that of aborted transactions too.
-    @Tag("long")
     @Test
     void everyFileOfKafkasIsReadWithoutComplaintAfterRecovery() {
         try (Node node = Node.create("dump-log-of-kafka", FilledDirectory.settings())) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// A share group goes on in a directory that another server left, whose members had finished some
 /// of their records. In a run about Apache Kafka itself both servers are Apache Kafka.
+@Tag("long")
 class ShareDirectoryIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";
@@ -33,7 +34,6 @@ class ShareDirectoryIT {
         roundTrip(Node.Kind.KAFKA);
     }
 
-    @Tag("long")
     @Test
     void shareGroupResumesInOdradekDirectory() throws Exception {
         roundTrip(Node.Kind.ODRADEK);
