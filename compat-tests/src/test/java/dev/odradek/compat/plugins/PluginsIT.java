@@ -49,6 +49,7 @@ class PluginsIT {
     private static final String PLAIN_MODULE =
             "org.apache.kafka.common.security.plain.PlainLoginModule";
 
+    @Tag("long")
     @Test
     void policiesAndConfigProvidersOfUsersWork() throws Exception {
         var kind = Node.Kind.underTest();

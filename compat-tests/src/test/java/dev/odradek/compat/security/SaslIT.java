@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -116,6 +117,7 @@ class SaslIT {
 
     /// Before release 2.6.1 librdkafka does not repeat the nonce of SCRAM as it should, and Apache
     /// Kafka 4.3.1 refuses it, too.
+    @Tag("long")
     @Test
     void librdkafkaLogsIn() {
         ForeignClient.KCAT.require();

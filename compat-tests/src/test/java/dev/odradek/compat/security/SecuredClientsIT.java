@@ -125,6 +125,7 @@ class SecuredClientsIT {
                 .toString();
     }
 
+    @Tag("long")
     @Test
     void kafkajsComesInOrHearsWhyNot() throws IOException {
         check(logins(ForeignClient.KAFKAJS), "certificate unknown", "acknowledged");

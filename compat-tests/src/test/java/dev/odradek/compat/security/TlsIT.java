@@ -230,6 +230,7 @@ class TlsIT {
     }
 
     /// Kafka needs a call of AlterConfigs for this.
+    @Tag("long")
     @Test
     void aNewCertificateIsShownWithoutARestart() throws Exception {
         Certificates own = Certificates.make(Home.work().resolve("tls-renewal"), "node");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `odradek-cluster.sh`: three nodes for those who try things out.
+@Tag("long")
 class ClusterScriptIT {
     private static final int SOME_RUN_NOT = 3;
 
@@ -56,7 +57,6 @@ class ClusterScriptIT {
 
     /// The folder has letters and a comma that its properties could not say. The nodes have a
     /// debugger and JMX each, and are found through a link.
-    @Tag("long")
     @Test
     void aFolderMayHaveAnyNameAndWhoeverWatchesANodeHasAPortOfItsOwn() throws IOException {
         Path room = Home.work().resolve("cluster room");

@@ -176,6 +176,7 @@ class EnvironmentIT {
         assertThat(directory.resolve("logs")).doesNotExist();
     }
 
+    @Tag("long")
     @Test
     void overridesAreStrongerThanTheFile() throws Exception {
         try (Node node = Node.create("overrides", Map.of("num.partitions", "3"))) {

@@ -113,6 +113,7 @@ class StopIT {
         }
     }
 
+    @Tag("long")
     @Test
     void theScriptOfKafkaFindsAndStopsANodeByItsCommandLine() {
         try (Node node = Node.create("stop-kafkas-way", Map.of())) {
