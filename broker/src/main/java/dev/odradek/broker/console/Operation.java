@@ -8,9 +8,10 @@ import java.util.concurrent.CompletableFuture;
 /// One thing that the console's pages can ask for, below `/console/api/`.
 ///
 /// @param isPost whether it changes something
-/// @param needs what a visitor must be allowed for it, all of it; without, it is refused, or what
-///   it would tell is left out. Empty for what everybody who has logged in may know
-record Operation(boolean isPost, String path, List<Right> needs, LaterAction action) {
+/// @param declaredPermissions not enforced here: only the action knows the resources, so it does
+///   the checks. `NodeConsoleTest` verifies that it requires each of these. Empty if every
+///   authenticated user may call the operation
+record Operation(boolean isPost, String path, List<Right> declaredPermissions, LaterAction action) {
     /// To do something to a resource.
     record Right(AclOperation operation, ResourceType resource) {}
 
@@ -24,16 +25,16 @@ record Operation(boolean isPost, String path, List<Right> needs, LaterAction act
         CompletableFuture<JsonObject> answer(Visitor visitor, Input input);
     }
 
-    static Operation get(String path, Action action, Right... needs) {
-        return new Operation(false, path, List.of(needs), now(action));
+    static Operation get(String path, Action action, Right... declared) {
+        return new Operation(false, path, List.of(declared), now(action));
     }
 
-    static Operation getLater(String path, LaterAction action, Right... needs) {
-        return new Operation(false, path, List.of(needs), action);
+    static Operation getLater(String path, LaterAction action, Right... declared) {
+        return new Operation(false, path, List.of(declared), action);
     }
 
-    static Operation post(String path, Action action, Right... needs) {
-        return new Operation(true, path, List.of(needs), now(action));
+    static Operation post(String path, Action action, Right... declared) {
+        return new Operation(true, path, List.of(declared), now(action));
     }
 
     private static LaterAction now(Action action) {

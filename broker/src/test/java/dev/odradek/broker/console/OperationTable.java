@@ -55,7 +55,7 @@ public final class OperationTable {
                         new Row(
                                 each.path(),
                                 each.isPost(),
-                                each.needs().stream()
+                                each.declaredPermissions().stream()
                                         .map(right -> right.operation() + " " + right.resource())
                                         .toList()))
                 .toList();
