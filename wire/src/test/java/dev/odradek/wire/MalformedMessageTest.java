@@ -26,10 +26,8 @@ class MalformedMessageTest {
 
     private static final long BYTES_FLOOR = 2L * MessageReader.BUDGET_FLOOR_BYTES;
 
-    private static final boolean THOROUGH = Boolean.getBoolean("thorough");
-
     /// Mutations of each kind, for each version of a message.
-    private static final int MUTATIONS = THOROUGH ? 60 : 10;
+    private static final int MUTATIONS = Boolean.getBoolean("thorough") ? 60 : 10;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -65,9 +63,6 @@ class MalformedMessageTest {
     @MethodSource("messages")
     void everyCutIsRefused(MessagePair pair) {
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
-            if (!THOROUGH && version != pair.lowest() && version != pair.highest()) {
-                continue;
-            }
             byte[] whole = sample(pair, version, version);
             for (int length = 0; length < whole.length; length++) {
                 assertThat(read(pair, Arrays.copyOf(whole, length), version))
