@@ -139,7 +139,7 @@ final class BenchmarkPlan {
     }
 
     /// What the benchmark's own clients warm up on.
-    static Serving warmUp() {
+    static Stage warmUp() {
         return new Serving(
                 List.of(bulk("bulk-1k", ONE_KIB, 4, 40), oneRecord("one-record", 1), hotFetch()));
     }

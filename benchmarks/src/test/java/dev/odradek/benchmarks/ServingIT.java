@@ -2,13 +2,16 @@ package dev.odradek.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.benchmarks.load.RecordShape;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.Sample;
+import dev.odradek.benchmarks.work.FixedRate;
 import dev.odradek.benchmarks.work.Pace;
+import dev.odradek.benchmarks.work.Producers;
+import dev.odradek.benchmarks.work.Rate;
 import dev.odradek.benchmarks.work.Serving;
-import dev.odradek.benchmarks.work.Work;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -16,21 +19,20 @@ import org.junit.jupiter.api.Test;
 
 /// The load generator against a real node, so that it cannot rot; what it costs is not asserted.
 class ServingIT {
+    /// The rate is low enough to saturate neither the client nor a node that has just started.
     @Test
     void smallestLoadIsMeasured() throws Exception {
         var findings = new Findings();
-        List<Work> smallest =
-                BenchmarkPlan.warmUp().works().stream()
-                        .filter(work -> work.name().equals("one-record"))
-                        .toList();
+        var producer = new Producers(RecordShape.plain(100, 1), 1, Producers.ALL);
+        var load = new FixedRate("smoke", producer, 1, new Rate.Requests(100), 1);
         var pace =
-                new Pace(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ZERO, 0.001, true);
+                new Pace(Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ZERO, 0.001, true);
 
-        new Serving(smallest).run(Peer.odradek(), 1, pace, findings, _ -> {});
+        new Serving(List.of(load)).run(Peer.odradek(), 1, pace, findings, _ -> {});
 
         assertThat(findings.refusals()).isEmpty();
         assertThat(findings.figures().stream().map(Figure::key))
-                .contains("cold-start/wall", "one-record/p99");
+                .contains("cold-start/wall", "smoke/p99");
         assertThat(findings.samples()).allSatisfy(ServingIT::isPlausible);
     }
 
