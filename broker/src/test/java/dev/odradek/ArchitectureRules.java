@@ -151,6 +151,11 @@ record ArchitectureRules(String root) {
                     Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
+                    // Run seeds on all processors, and for a given real time.
+                    "sim.SeedSweep",
+                    Set.of(System.class, Thread.class),
+                    "sim.Seeds",
+                    Set.of(System.class),
                     // A client of the node, played once by the build.
                     "broker.training.TrainingTraffic",
                     Set.of(System.class));
