@@ -32,7 +32,7 @@ class ServingIT {
 
         assertThat(findings.refusals()).isEmpty();
         assertThat(findings.figures().stream().map(Figure::key))
-                .contains("cold-start/wall", "smoke/p99");
+                .contains("cold-start/wall", "smoke/cpu");
         assertThat(findings.samples()).allSatisfy(ServingIT::isPlausible);
     }
 
