@@ -144,7 +144,7 @@ record ArchitectureRules(String root) {
                     "broker.Main",
                     Set.of(java.security.SecureRandom.class, Thread.class),
                     // Replaces the threads of real event loops, which no simulation has.
-                    "broker.net.LoopWatchdog",
+                    "broker.net.loop.LoopWatchdog",
                     Set.of(Thread.class),
                     // Run by a person, once: ids and salts that nobody can guess.
                     "broker.storage.DirectoryIds",
@@ -390,7 +390,7 @@ record ArchitectureRules(String root) {
                         .that(ours())
                         .and(not(resideIn(List.of("base"))))
                         // Netty needs its own kind of thread for event loops.
-                        .and(not(exactly("broker.net.DetachingLoop$Runner")))
+                        .and(not(exactly("broker.net.loop.DetachingLoop$Runner")))
                         .should()
                         .beAssignableTo(Thread.class)
                         .because("nobody but base makes threads: " + TASKS));

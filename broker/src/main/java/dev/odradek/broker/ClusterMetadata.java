@@ -5,7 +5,7 @@ import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuorumSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
 import dev.odradek.broker.metadata.MeasuredListener;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.metadata.MetadataPublisher;

@@ -3,9 +3,9 @@ package dev.odradek.broker;
 import static dev.odradek.metadata.QuotaEntity.IP;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.config.EntityQuotaSettings;
+import dev.odradek.broker.config.table.EntityQuotaSettings;
 import dev.odradek.broker.metadata.MetadataPublisher;
-import dev.odradek.broker.net.ConnectionLimits;
+import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
 import dev.odradek.metadata.QuotaEntity;

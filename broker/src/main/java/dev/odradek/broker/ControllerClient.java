@@ -1,9 +1,9 @@
 package dev.odradek.broker;
 
 import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.coordinator.cluster.ProducerIds;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.metadata.BrokerLifecycle;
-import dev.odradek.broker.metadata.ProducerIds;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;

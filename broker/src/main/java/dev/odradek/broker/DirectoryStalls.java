@@ -10,7 +10,7 @@ import dev.odradek.base.disk.WatchedDisk;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.LogSettings;
+import dev.odradek.broker.config.table.LogSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

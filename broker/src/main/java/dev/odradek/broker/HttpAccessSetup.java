@@ -1,13 +1,13 @@
 package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.OwnSettings;
 import dev.odradek.broker.config.Subnet;
-import dev.odradek.broker.console.Access;
-import dev.odradek.broker.console.HttpAuthenticator;
-import dev.odradek.broker.console.ListenerPolicy;
-import dev.odradek.broker.console.ListenerPolicy.Encryption;
-import dev.odradek.broker.console.Proxies;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.HttpAuthenticator;
+import dev.odradek.broker.console.access.ListenerPolicy;
+import dev.odradek.broker.console.access.ListenerPolicy.Encryption;
+import dev.odradek.broker.console.access.Proxies;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;

@@ -1,16 +1,16 @@
 package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.CleanerSettings;
-import dev.odradek.broker.config.EntityQuotaSettings;
-import dev.odradek.broker.config.LogSettings;
-import dev.odradek.broker.config.NodeSettings;
-import dev.odradek.broker.config.OwnSettings;
-import dev.odradek.broker.config.ReplicationSettings;
 import dev.odradek.broker.config.TopicConfig;
-import dev.odradek.broker.config.TransactionSettings;
+import dev.odradek.broker.config.table.CleanerSettings;
+import dev.odradek.broker.config.table.EntityQuotaSettings;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.metadata.LiveConfig;
-import dev.odradek.broker.metadata.TopicLogs;
+import dev.odradek.broker.replica.local.TopicLogs;
 import dev.odradek.log.compact.CleanerLimits;
 import dev.odradek.log.node.FlushWindow;
 import dev.odradek.log.node.LogDirectories;

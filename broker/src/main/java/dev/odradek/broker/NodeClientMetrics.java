@@ -2,7 +2,7 @@ package dev.odradek.broker;
 
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.MetricSettings;
+import dev.odradek.broker.config.table.MetricSettings;
 import dev.odradek.broker.telemetry.ClientMetrics;
 
 /// What clients push to a broker, and the threads that read it.

@@ -2,22 +2,22 @@ package dev.odradek.broker;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.NetworkSettings;
-import dev.odradek.broker.config.OwnSettings;
-import dev.odradek.broker.console.Access;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.console.Console;
-import dev.odradek.broker.console.ConsoleNode;
 import dev.odradek.broker.console.ConsoleOperations;
 import dev.odradek.broker.console.ConsolePages;
 import dev.odradek.broker.console.StorageHealth;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.NetworkGauges;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.net.HttpMeters;
+import dev.odradek.broker.net.NetworkGauges;
 import dev.odradek.metadata.BrokerRegistration;
 import java.io.IOException;
 import java.net.InetAddress;

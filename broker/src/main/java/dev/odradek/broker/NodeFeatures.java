@@ -1,8 +1,8 @@
 package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.NodeSettings;
-import dev.odradek.broker.request.FeatureView;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.request.cluster.FeatureView;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.VersionRange;

@@ -2,14 +2,14 @@ package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
-import dev.odradek.broker.config.NetworkSettings;
 import dev.odradek.broker.config.ThreadCounts;
+import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.net.ConnectionLimits;
-import dev.odradek.broker.net.ListenerBinding;
-import dev.odradek.broker.net.LoopCounts;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.NodeNetwork;
+import dev.odradek.broker.net.listener.ConnectionLimits;
+import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.net.loop.LoopCounts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class NodeListeners {
     private static int overridden(
             BrokerConfig config,
             String listener,
-            dev.odradek.broker.config.Setting<Integer> setting) {
+            dev.odradek.broker.config.setting.Setting<Integer> setting) {
         int own = config.getForListener(listener, setting);
         return own == config.get(setting) ? Integer.MAX_VALUE : own;
     }

@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ListenerPlan;
 import dev.odradek.broker.dispatch.Authenticator;
-import dev.odradek.broker.net.ListenerBinding;
+import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.peer.PeerLogin;
 import dev.odradek.broker.security.sasl.Sasl;
 import dev.odradek.metadata.ClusterImage;
@@ -28,7 +28,7 @@ record NodeLogins(
 
     /// @param image asked from the first connection on
     /// @param principals name those who have logged in
-    /// @throws dev.odradek.broker.config.InvalidSettingException when a login is not set up
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when a login is not set up
     static NodeLogins of(
             BrokerConfig config,
             NodeEnvironment environment,

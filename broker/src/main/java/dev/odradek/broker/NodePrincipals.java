@@ -2,13 +2,12 @@ package dev.odradek.broker;
 
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.NetworkSettings;
-import dev.odradek.broker.config.SecuritySettings;
+import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.NamedClients;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.net.ListenerBinding;
+import dev.odradek.broker.net.listener.ListenerBinding;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +20,13 @@ final class NodePrincipals implements AutoCloseable {
     private final Map<String, NamedClients> named = new HashMap<>();
     private final @Nullable WorkerPool workers;
 
-    /// @throws dev.odradek.broker.config.InvalidSettingException when a class cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when a class cannot be
+    ///   used
     NodePrincipals(BrokerConfig config, NodeEnvironment environment, RequestDispatcher dispatcher) {
         int threads = Math.max(WORKERS_MIN, environment.threads(config).networkWork());
         WorkerPool pool = null;
         for (ListenerBinding listener : NodeListeners.bindings(config)) {
-            if (SecuritySettings.hasOwnPrincipals(config, listener.name())) {
+            if (config.hasOwnPrincipals(listener.name())) {
                 pool = pool == null ? environment.tasks().pool("principal", threads) : pool;
                 named.put(
                         listener.name(),

@@ -1,7 +1,7 @@
 package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuotaSettings;
+import dev.odradek.broker.config.table.QuotaSettings;
 import dev.odradek.broker.security.quota.AskedQuotas;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,8 @@ final class NodeQuotas {
 
     /// Null where the cluster's metadata says all about them.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when the class cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when the class cannot be
+    ///   used
     static @Nullable AskedQuotas asked(
             BrokerConfig config, NodeEnvironment environment, String clusterId) {
         if (config.get(QuotaSettings.CLIENT_QUOTA_CALLBACK_CLASS) == null) {

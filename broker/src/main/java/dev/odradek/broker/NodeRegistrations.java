@@ -2,7 +2,7 @@ package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
-import dev.odradek.broker.config.NodeSettings;
+import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.BrokerRegistrationRequest;

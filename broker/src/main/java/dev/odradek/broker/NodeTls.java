@@ -5,10 +5,10 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ListenerPlan;
-import dev.odradek.broker.config.OwnSettings;
-import dev.odradek.broker.net.ListenerBinding;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.net.NodeNetwork;
-import dev.odradek.broker.net.TlsEngines;
+import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.net.tls.TlsEngines;
 import dev.odradek.broker.security.tls.Credentials;
 import dev.odradek.broker.security.tls.PluggedEngines;
 import dev.odradek.broker.security.tls.TlsListener;
@@ -34,8 +34,8 @@ final class NodeTls implements AutoCloseable {
     private final @Nullable TaskQueue certificates;
     private final @Nullable String httpListener;
 
-    /// @throws dev.odradek.broker.config.InvalidSettingException when nobody could connect to one
-    ///   of the listeners, with one line that says what to do
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when nobody could connect
+    ///   to one of the listeners, with one line that says what to do
     NodeTls(BrokerConfig config, NodeEnvironment environment) {
         ListenerPlan plan = config.listeners();
         String brokers = plan.interBroker();
@@ -125,7 +125,8 @@ final class NodeTls implements AutoCloseable {
     /// Refuses settings that a listener would not take over at run time. It reads the files, which
     /// is worth a moment of the event loop where somebody changes them.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException with one line that says why
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException with one line that says
+    ///   why
     void check(BrokerConfig wanted) {
         listeners.forEach(listener -> listener.check(wanted));
         plugged.forEach(own -> own.check(wanted));

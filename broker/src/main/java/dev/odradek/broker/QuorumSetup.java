@@ -2,9 +2,9 @@ package dev.odradek.broker;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
-import dev.odradek.broker.config.QuorumSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.forward.QuorumChannels;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.QuorumChannels;
 import dev.odradek.log.LogEnvironment;
 import dev.odradek.log.LogScheduler;
 import dev.odradek.log.producer.ProducerSettings;

@@ -3,13 +3,14 @@ package dev.odradek.broker;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.DiskActivity;
 import dev.odradek.base.disk.ShutdownSteps;
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
-import dev.odradek.broker.config.NodeSettings;
-import dev.odradek.broker.config.OwnSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.dispatch.LargeResponses;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
@@ -19,36 +20,35 @@ import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.ControllerHandlers;
 import dev.odradek.broker.forward.EnvelopeHandler;
 import dev.odradek.broker.forward.LeaderView;
+import dev.odradek.broker.forward.PeerGauges;
 import dev.odradek.broker.forward.QuorumHandlers;
-import dev.odradek.broker.forward.QuotaController;
 import dev.odradek.broker.logging.JdkLoggerLevels;
 import dev.odradek.broker.metadata.ClusterChanges;
 import dev.odradek.broker.metadata.LiveConfig;
-import dev.odradek.broker.metrics.LogGauges;
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.NetworkGauges;
-import dev.odradek.broker.metrics.NodeMetrics;
-import dev.odradek.broker.metrics.PeerGauges;
-import dev.odradek.broker.metrics.QuorumMetrics;
-import dev.odradek.broker.metrics.QuotaGauges;
+import dev.odradek.broker.metadata.metrics.NodeMetrics;
+import dev.odradek.broker.metadata.metrics.QuorumMetrics;
 import dev.odradek.broker.metrics.text.ClientText;
 import dev.odradek.broker.metrics.text.MetricsText;
-import dev.odradek.broker.net.BindFailedException;
+import dev.odradek.broker.net.NetworkGauges;
 import dev.odradek.broker.net.NodeNetwork;
+import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.metrics.LogGauges;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerLogin;
 import dev.odradek.broker.plugin.ReportedNode;
-import dev.odradek.broker.request.AlterConfigsHandler;
-import dev.odradek.broker.request.ApiVersionsHandler;
-import dev.odradek.broker.request.BrokerConfigChangeHandler;
-import dev.odradek.broker.request.DelegationTokenHandler;
-import dev.odradek.broker.request.DescribeClusterHandler;
-import dev.odradek.broker.request.DescribeConfigsHandler;
-import dev.odradek.broker.request.DescribeUserScramCredentialsHandler;
-import dev.odradek.broker.request.IncrementalAlterConfigsHandler;
-import dev.odradek.broker.request.LateLoginHandler;
+import dev.odradek.broker.request.cluster.ApiVersionsHandler;
+import dev.odradek.broker.request.cluster.DescribeClusterHandler;
+import dev.odradek.broker.request.config.AlterConfigsHandler;
+import dev.odradek.broker.request.config.BrokerConfigChangeHandler;
+import dev.odradek.broker.request.config.DescribeConfigsHandler;
+import dev.odradek.broker.request.config.IncrementalAlterConfigsHandler;
+import dev.odradek.broker.request.security.DelegationTokenHandler;
+import dev.odradek.broker.request.security.DescribeUserScramCredentialsHandler;
+import dev.odradek.broker.request.security.LateLoginHandler;
+import dev.odradek.broker.request.security.QuotaController;
 import dev.odradek.broker.security.quota.ClientQuotas;
+import dev.odradek.broker.security.quota.QuotaGauges;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.metadata.BrokerRegistration;
@@ -364,7 +364,8 @@ final class Server {
 
     /// What the node tells of itself, to classes of the user's as well.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when one of them cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when one of them cannot be
+    ///   used
     Metrics metrics() {
         var metrics = new Metrics(this::addTo);
         console.metrics(

@@ -4,7 +4,7 @@ import dev.odradek.base.cache.BoundedCache;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ShareFetchConfig;
-import dev.odradek.broker.config.ShareGroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataCache;

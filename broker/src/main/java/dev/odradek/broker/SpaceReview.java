@@ -2,9 +2,9 @@ package dev.odradek.broker;
 
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.metadata.CoordinatorElections;
-import dev.odradek.broker.metadata.DirectoryHandover;
-import dev.odradek.broker.metadata.ReplicaApplier;
+import dev.odradek.broker.coordinator.cluster.CoordinatorElections;
+import dev.odradek.broker.replica.local.DirectoryHandover;
+import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.metadata.ClusterImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package dev.odradek.broker;
 
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.LocalPath;
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public sealed interface StartCommand {
     /// Start one node for trying things out, and format its directory first when that is empty or
     /// absent.
     ///
-    /// @param overrides `key=value` each, stronger than [dev.odradek.broker.config.QuickStart]
+    /// @param overrides `key=value` each, stronger than [dev.odradek.broker.config.file.QuickStart]
     record QuickStart(Path directory, List<String> overrides) implements StartCommand {}
 
     /// Print the version.

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.security.tls.TestAuthority;

@@ -3,8 +3,8 @@ package dev.odradek.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuickStart;
-import dev.odradek.broker.net.ListenerBinding;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.net.listener.ListenerBinding;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchFileScan;
-import dev.odradek.wire.codec.RecordBytes;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A stretch of a segment's file that answers a read: whole batches, of which the last may be cut
 /// off, and the first may begin before the offset asked for. It holds the file open until
 /// [#release]; whoever takes it releases it once.
-public final class LogSlice implements LogRead, RecordBytes {
+public final class LogSlice implements LogRead, FileRecords {
     private final @Nullable FileLease lease;
     private final int position;
     private final int sizeBytes;
@@ -54,6 +53,7 @@ public final class LogSlice implements LogRead, RecordBytes {
     }
 
     /// Where the stretch begins in the file, bytes.
+    @Override
     public int position() {
         return position;
     }
@@ -80,6 +80,7 @@ public final class LogSlice implements LogRead, RecordBytes {
     }
 
     /// The open file; not for an empty slice.
+    @Override
     public FileLease lease() {
         FileLease held = lease;
         if (held == null) {
@@ -118,6 +119,7 @@ public final class LogSlice implements LogRead, RecordBytes {
     }
 
     /// Gives the file back.
+    @Override
     public void release() {
         if (lease != null) {
             lease.release();

@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.broker.net.FrameCutter;
+import dev.odradek.broker.net.frame.FrameCutter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;

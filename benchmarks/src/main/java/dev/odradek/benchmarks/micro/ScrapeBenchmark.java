@@ -1,9 +1,9 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.PartitionSources;
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.metrics.text.MetricsText;
 import dev.odradek.broker.metrics.text.MetricsText.Part;
+import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.wire.TopicPartition;
 import java.io.OutputStream;
 import java.util.EnumSet;

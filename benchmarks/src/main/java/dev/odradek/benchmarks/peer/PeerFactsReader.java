@@ -1,8 +1,8 @@
 package dev.odradek.benchmarks.peer;
 
 import dev.odradek.benchmarks.result.PeerFacts;
-import dev.odradek.broker.config.OwnSettings;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.compat.harness.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.wire.Principal;
 import java.util.HashSet;
 import java.util.Set;

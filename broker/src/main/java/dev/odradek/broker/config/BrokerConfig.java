@@ -1,5 +1,18 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.file.ValueSource;
+import dev.odradek.broker.config.setting.HostPort;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.Voter;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -111,14 +124,14 @@ public final class BrokerConfig {
     }
 
     /// The values of the variables in [#clusterDefaults] and [#ownOverrides].
-    DynamicVariables variables() {
+    public DynamicVariables variables() {
         return variables;
     }
 
     /// Asks whether the running node can take over `wanted`.
     ///
     /// @throws InvalidSettingException when it cannot
-    void judge(BrokerConfig wanted) {
+    public void judge(BrokerConfig wanted) {
         judge.accept(wanted);
     }
 
@@ -143,7 +156,7 @@ public final class BrokerConfig {
     /// The same with variables that are already resolved.
     ///
     /// @param found receives the problems
-    BrokerConfig withDynamic(
+    public BrokerConfig withDynamic(
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
             DynamicVariables resolved,
@@ -195,7 +208,7 @@ public final class BrokerConfig {
     /// The same file with these changes at run time, all of them.
     ///
     /// @throws InvalidSettingException when the values do not fit together
-    BrokerConfig checkedWith(
+    public BrokerConfig checkedWith(
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
             DynamicVariables resolved) {
@@ -228,6 +241,12 @@ public final class BrokerConfig {
     public <T extends @Nullable Object> T getForListener(String listener, Setting<T> setting) {
         String text = effective.get(ofListener(listener, setting));
         return text == null ? get(setting) : setting.parse(text);
+    }
+
+    /// Whether a custom `principal.builder.class` names the clients of a listener.
+    public boolean hasOwnPrincipals(String listener) {
+        return !getForListener(listener, SecuritySettings.PRINCIPAL_BUILDER_CLASS)
+                .equals(SecuritySettings.PRINCIPAL_BUILDER_CLASS.defaultValue());
     }
 
     /// The value of a broker setting that is given for one mechanism of a listener,

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /// Broker settings that stand in for each other, and settings that are given for one listener only.
 ///
 /// Source: Kafka DynamicBrokerConfig.brokerConfigSynonyms.
-final class BrokerSynonyms {
+public final class BrokerSynonyms {
     private static final List<List<String>> FAMILIES =
             List.of(
                     List.of("log.roll.ms", "log.roll.hours"),
@@ -33,7 +33,7 @@ final class BrokerSynonyms {
 
     /// The names to look a setting up by, the stronger first, itself among them; without looking
     /// past a listener's prefix.
-    static List<String> of(String name) {
+    public static List<String> of(String name) {
         for (List<String> family : FAMILIES) {
             if (family.contains(name)) {
                 return family;
@@ -43,13 +43,13 @@ final class BrokerSynonyms {
     }
 
     /// The same, and behind a name with a listener's prefix the name without it.
-    static List<String> withListeners(String name) {
+    public static List<String> withListeners(String name) {
         String base = baseName(name);
         return base.equals(name) ? of(name) : List.of(name, base);
     }
 
     /// The name without `listener.name.X.`, and without the mechanism behind it where it has one.
-    static String baseName(String name) {
+    public static String baseName(String name) {
         Matcher matcher = FOR_ONE_LISTENER.matcher(name);
         if (!matcher.matches()) {
             return name;

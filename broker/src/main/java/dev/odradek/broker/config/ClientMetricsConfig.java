@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.ClientMetricsSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +62,9 @@ public record ClientMetricsConfig(
     }
 
     /// One `attribute=pattern` of `match`.
-    record Condition(String attribute, Pattern pattern) {
+    public record Condition(String attribute, Pattern pattern) {
         /// @return null when it is none
-        static @Nullable Condition of(String pair) {
+        public static @Nullable Condition of(String pair) {
             String[] parts = pair.split("=", -1);
             if (parts.length != 2 || !ATTRIBUTES.contains(parts[0].trim())) {
                 return null;

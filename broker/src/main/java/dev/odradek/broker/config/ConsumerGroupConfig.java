@@ -1,5 +1,9 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupOverrideSettings;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import java.util.Map;
 
 /// The settings that hold for a consumer group or a share group: its own, as far as the broker's

@@ -1,5 +1,16 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.setting.Voter;
+import dev.odradek.broker.config.table.CleanerSettings;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

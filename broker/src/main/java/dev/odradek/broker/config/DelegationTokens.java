@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.table.SecuritySettings;
 import dev.odradek.controller.spi.TokenSettings;
 import dev.odradek.metadata.TokenSecret;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,11 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.setting.UpdateMode;
+import dev.odradek.broker.config.table.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Which broker settings may be changed at run time, and at which level. Source: Kafka
 /// DynamicBrokerConfig.
-final class DynamicRules {
+public final class DynamicRules {
     /// Only with a listener's prefix.
     static final Set<String> STORES =
             Set.of(
@@ -32,13 +38,13 @@ final class DynamicRules {
     private DynamicRules() {}
 
     /// The row of a broker setting, be it for files or for run time only; null when unknown.
-    static @Nullable Setting<?> find(String name) {
+    public static @Nullable Setting<?> find(String name) {
         Setting<?> setting = Settings.find(Scope.BROKER, name);
         return setting == null ? Settings.find(Scope.BROKER_AT_RUN_TIME, name) : setting;
     }
 
     /// Whether a setting, named without any prefix, may be changed at run time at all.
-    static boolean isDynamic(String name) {
+    public static boolean isDynamic(String name) {
         Setting<?> setting = find(name);
         return setting != null && setting.mode() != UpdateMode.READ_ONLY;
     }
@@ -88,7 +94,7 @@ final class DynamicRules {
     /// @param variables null to leave values with variables to the broker that can resolve them
     /// @throws InvalidSettingException with one line about what may not be changed, or is no valid
     ///   value
-    static void check(
+    public static void check(
             Map<String, String> wanted,
             boolean forOneBroker,
             @Nullable DynamicVariables variables) {

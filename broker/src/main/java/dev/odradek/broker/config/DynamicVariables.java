@@ -1,5 +1,11 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.file.ConfigProviders;
+import dev.odradek.broker.config.file.ValueSource;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.NodeSettings;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The values of `${provider:path:key}` variables in broker settings that are changed at run time
 /// (KIP-421). The metadata log keeps the variable, and each node resolves it with the providers of
 /// its file, of the cluster default and of its own dynamic settings. Immutable.
-final class DynamicVariables {
+public final class DynamicVariables {
     /// Without environment variables and custom providers, which only a running node has.
     static final DynamicVariables NONE = new DynamicVariables(Map.of(), null, Map.of(), Map.of());
 
@@ -48,11 +54,11 @@ final class DynamicVariables {
     }
 
     /// Whether a stored text may contain a variable.
-    static boolean occurIn(String text) {
+    public static boolean occurIn(String text) {
         return text.contains("${");
     }
 
-    static boolean occurIn(Map<String, String> stored) {
+    public static boolean occurIn(Map<String, String> stored) {
         for (String text : stored.values()) {
             if (occurIn(text)) {
                 return true;
@@ -62,7 +68,7 @@ final class DynamicVariables {
     }
 
     /// Whether a setting defines config providers.
-    static boolean definesProviders(String name) {
+    public static boolean definesProviders(String name) {
         return name.startsWith(NodeSettings.CONFIG_PROVIDERS.name());
     }
 
@@ -71,7 +77,7 @@ final class DynamicVariables {
     /// if any.
     ///
     /// @param onFailure receives the name of each setting whose provider failed, and the reason
-    DynamicVariables resolve(
+    public DynamicVariables resolve(
             Map<String, String> file,
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
@@ -112,7 +118,7 @@ final class DynamicVariables {
     }
 
     /// The message for a setting whose provider failed.
-    static String failure(String name, String reason) {
+    public static String failure(String name, String reason) {
         return "Failed to resolve the variables in " + name + ": " + reason;
     }
 
@@ -149,11 +155,11 @@ final class DynamicVariables {
     }
 
     /// The value of a stored text: the text itself if it has no variable that a provider knows.
-    String apply(String text) {
+    public String apply(String text) {
         return resolved.getOrDefault(text, text);
     }
 
-    Map<String, String> apply(Map<String, String> stored) {
+    public Map<String, String> apply(Map<String, String> stored) {
         if (resolved.isEmpty()) {
             return stored;
         }
@@ -170,7 +176,7 @@ final class DynamicVariables {
     }
 
     /// The same for a message that may also quote values from before a change.
-    String redact(String message, DynamicVariables before) {
+    public String redact(String message, DynamicVariables before) {
         Set<String> quoted = new TreeSet<>();
         BiConsumer<String, String> check =
                 (text, value) -> {

@@ -1,5 +1,10 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.List;
 import java.util.Map;
 

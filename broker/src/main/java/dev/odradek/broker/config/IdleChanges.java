@@ -1,5 +1,11 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.SslSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

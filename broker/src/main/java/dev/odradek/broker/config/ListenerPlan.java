@@ -1,5 +1,12 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.setting.Voter;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.table.LogSettings;
 import java.util.concurrent.TimeUnit;
 
 /// Times that can be given in finer and coarser units, where the finest that is set wins.

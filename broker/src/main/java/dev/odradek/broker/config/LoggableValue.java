@@ -1,5 +1,9 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.Settings;
 import org.jspecify.annotations.Nullable;
 
 /// The value of a setting as a log may show it. Source: Kafka 4.3.1 KafkaConfig.loggableValue.

@@ -1,15 +1,21 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.table.Settings;
 import java.util.Map;
 import java.util.Objects;
 
 /// Refuses to start with a setting that is not implemented and must not be ignored. Tiered storage
 /// is the only such feature.
-final class Protection {
+public final class Protection {
     private Protection() {}
 
     /// @throws InvalidSettingException with one line about the first such setting
-    static void check(BrokerConfig config) {
+    public static void check(BrokerConfig config) {
         for (Map.Entry<String, String> entry : config.effective().entrySet()) {
             Setting<?> setting =
                     Settings.find(Scope.BROKER, BrokerSynonyms.baseName(entry.getKey()));

@@ -1,5 +1,12 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.CleanerSettings;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a running node can change by how much. Source: Kafka DynamicThreadPool,
 /// DynamicListenerConfig, ConnectionQuotas.ListenerConnectionQuota.
-final class RunningChecks {
+public final class RunningChecks {
     private static final List<Setting<Integer>> THREADS =
             List.of(
                     NodeSettings.NUM_IO_THREADS,
@@ -27,7 +34,7 @@ final class RunningChecks {
 
     /// @throws InvalidSettingException with one line about the first change that cannot be made
     ///   while running
-    static void check(BrokerConfig before, BrokerConfig after) {
+    public static void check(BrokerConfig before, BrokerConfig after) {
         for (Setting<Integer> setting : THREADS) {
             threads(setting, before.get(setting), after.get(setting));
         }

@@ -1,5 +1,8 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupOverrideSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import java.util.Map;
 
 /// The settings by which a share group is handed records: its own, as far as the broker's bounds

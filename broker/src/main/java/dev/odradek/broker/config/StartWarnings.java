@@ -1,5 +1,14 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.table.MetricSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.QuotaSettings;
+import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.SslSettings;
+import dev.odradek.broker.config.table.TieredStorageSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +116,7 @@ final class StartWarnings {
                         .defaultValue()
                         .containsAll(config.get(MetricSettings.METRIC_REPORTERS))
                 || config.listeners().bound().stream()
-                        .anyMatch(each -> SecuritySettings.hasOwnPrincipals(config, each.name()));
+                        .anyMatch(each -> config.hasOwnPrincipals(each.name()));
     }
 
     private static boolean belongsToPlugin(BrokerConfig config, String name) {

@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
 import org.jspecify.annotations.Nullable;
 
 /// What a stored text counts as. Another release may have stored what this one would refuse, so it
@@ -7,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value null where what holds without it holds
 /// @param problem a line for people when the value is not what the text says, else null
-record StoredValue(@Nullable Object value, @Nullable String problem) {
-    static StoredValue of(Setting<?> setting, String text) {
+public record StoredValue(@Nullable Object value, @Nullable String problem) {
+    public static StoredValue of(Setting<?> setting, String text) {
         return of(setting, text, text);
     }
 
     /// @param stored the text before its variables were resolved, which is what a problem quotes
-    static StoredValue of(Setting<?> setting, String text, String stored) {
+    public static StoredValue of(Setting<?> setting, String text, String stored) {
         Object value = setting.admitted(text);
         if (value != null) {
             return new StoredValue(value, null);

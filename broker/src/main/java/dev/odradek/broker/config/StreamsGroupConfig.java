@@ -1,5 +1,7 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.table.GroupOverrideSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.Map;
 
 /// The settings that hold for a streams group: its own, as far as the broker's bounds let them, and

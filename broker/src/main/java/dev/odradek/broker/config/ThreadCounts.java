@@ -1,5 +1,9 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+
 /// The number of threads for each kind of work, from Kafka's thread settings and the machine. Work
 /// gets at least as many processors as Kafka would give it with the same settings, and more on a
 /// large machine. All counts are upper bounds: threads start when they are needed.

@@ -1,5 +1,11 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.setting.Synonym;
+import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.TopicSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,9 @@
 package dev.odradek.broker.config;
 
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.wire.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;

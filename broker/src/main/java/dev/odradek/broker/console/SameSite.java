@@ -1,6 +1,9 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.broker.net.HttpPages.Request;
+import dev.odradek.broker.console.access.Hosts;
+import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.net.http.HttpPages.Request;
 import java.util.Locale;
 import java.util.function.Predicate;
 

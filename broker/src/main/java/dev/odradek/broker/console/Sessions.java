@@ -1,6 +1,7 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.cluster.Visitor;
 import java.net.InetAddress;
 import java.util.Base64;
 import java.util.Iterator;

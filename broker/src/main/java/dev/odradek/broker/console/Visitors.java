@@ -1,8 +1,13 @@
 package dev.odradek.broker.console;
 
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.HttpAuthenticator;
+import dev.odradek.broker.console.access.Identity;
+import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.console.cluster.Visitor;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.net.HttpPages;
+import dev.odradek.broker.net.http.HttpPages;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

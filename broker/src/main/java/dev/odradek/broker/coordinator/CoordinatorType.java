@@ -1,10 +1,10 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.OffsetSettings;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.ShareGroupSettings;
-import dev.odradek.broker.config.TransactionSettings;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.OffsetSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
 import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopicConfig;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.groups.shard.BatchLimit;
 import dev.odradek.groups.shard.EncodedRecord;
 import dev.odradek.wire.codec.Message;

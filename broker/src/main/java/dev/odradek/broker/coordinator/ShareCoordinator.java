@@ -3,7 +3,7 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.ShareGroupSettings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.sharestate.ShareCoordinatorSettings;
 import dev.odradek.groups.sharestate.ShareCoordinatorShard;

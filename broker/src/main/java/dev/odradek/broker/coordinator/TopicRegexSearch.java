@@ -2,7 +2,7 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.LogText;
+import dev.odradek.base.text.LogText;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.groups.consumer.RegexResolver;
 import dev.odradek.groups.consumer.TopicRegexes;

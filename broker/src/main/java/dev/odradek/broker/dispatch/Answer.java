@@ -1,7 +1,6 @@
 package dev.odradek.broker.dispatch;
 
-import dev.odradek.broker.fetch.ReleasableRecords;
-import dev.odradek.log.LogSlice;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.codec.FramePart;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageWriter;
@@ -161,14 +160,9 @@ public final class Answer {
     public static void release(FramePart part) {
         switch (part) {
             case FramePart.Bytes(ByteBuf bytes) -> bytes.release();
-            case FramePart.Records(var records) -> {
-                switch (records) {
-                    case ReleasableRecords releasable -> releasable.release();
-                    case LogSlice slice -> slice.release();
-                    default -> {
-                        // Bytes of somebody else.
-                    }
-                }
+            case FramePart.Records(ReleasableRecords records) -> records.release();
+            case FramePart.Records _ -> {
+                // These bytes have another owner.
             }
         }
     }

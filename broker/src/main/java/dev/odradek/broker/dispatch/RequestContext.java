@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param apiVersion version of the request, within the handler's range
 /// @param correlationId chosen by the client
 /// @param clientId the client's name for itself; empty when it gave none. Hostile text: log it
-///   through [LogText#quoted]
+///   through `LogText.quoted`
 /// @param receivedNanos [dev.odradek.base.time.Clock#nanoTime] when the request was complete
 /// @param connection where it came from
 /// @param authorizedImage the metadata against which the request was authorized; null without an

@@ -2,6 +2,7 @@ package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.text.LogText;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.MalformedMessageException;

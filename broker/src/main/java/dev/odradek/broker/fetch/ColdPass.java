@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.fetch.PartitionReads.Step;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
 import dev.odradek.log.LogSlice;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface FetchContext {
     /// The context of a request.
     ///
-    /// @param rights [FetchRights#changes]
+    /// @param rights `FetchRights.changes`
     static FetchContext open(
             FetchSessions sessions,
             FetchRequest request,

@@ -5,6 +5,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;

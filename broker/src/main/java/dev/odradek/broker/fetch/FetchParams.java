@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.log.ReadBound;
 
 /// What holds for all partitions of one fetch.

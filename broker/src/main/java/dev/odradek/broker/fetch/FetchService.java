@@ -3,6 +3,7 @@ package dev.odradek.broker.fetch;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.ReadBound;

@@ -1,6 +1,7 @@
 package dev.odradek.broker.fetch;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
@@ -148,7 +149,7 @@ final class FetchSession {
     /// there: all partitions are read once more.
     ///
     /// @param epoch of the follower's registration; -1 when it does not say
-    /// @param rights [FetchRights#changes]
+    /// @param rights `FetchRights.changes`
     synchronized void fetchedBy(long epoch, long rights) {
         if (epoch != brokerEpoch || rights != rightsChanges) {
             brokerEpoch = epoch;

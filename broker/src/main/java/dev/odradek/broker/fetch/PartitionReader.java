@@ -2,6 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.disk.NotResidentException;
 import dev.odradek.base.logging.BugLog;
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.FollowerFetch;
 import dev.odradek.broker.partition.Leadership;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.fetch;
 
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.odradek.broker.fetch;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;

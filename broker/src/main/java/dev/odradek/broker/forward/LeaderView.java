@@ -1,7 +1,6 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.peer.QuorumChannels;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.driver.LeaderAndEpoch;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.logging;
 
-import dev.odradek.broker.request.LoggerLevels;
+import dev.odradek.base.text.LoggerLevels;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.logging;
 
-import dev.odradek.broker.dispatch.LogNames;
+import dev.odradek.base.text.LogNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.logging;
 
+import dev.odradek.base.text.LogNames;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.LogNames;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

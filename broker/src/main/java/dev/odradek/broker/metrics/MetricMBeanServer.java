@@ -1,6 +1,8 @@
 package dev.odradek.broker.metrics;
 
 import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricName;
+import dev.odradek.base.measure.Metrics;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.metrics;
 
+import dev.odradek.base.measure.Metrics;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.management.MBeanServer;

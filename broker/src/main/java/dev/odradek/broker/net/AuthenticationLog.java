@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.text.LogText;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.LogText;
 import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

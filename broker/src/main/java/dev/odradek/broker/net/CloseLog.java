@@ -1,9 +1,9 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.dispatch.LogText;
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.LoggerFactory;

@@ -3,6 +3,7 @@ package dev.odradek.broker.net;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.net.listener.ListenerBinding;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,8 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.broker.net.frame.DirectMemory;
+import dev.odradek.broker.net.loop.LoopCounts;
+
 /// What the network side is told when it starts.
 ///
 /// @param loops the number of event loops by role
@@ -8,7 +11,7 @@ package dev.odradek.broker.net;
 /// @param backlog `socket.listen.backlog.size`
 /// @param requestBytesMax `socket.request.max.bytes`
 /// @param requestMemoryBytes what all requests that arrive or are being answered may hold together;
-///   see [FrameBudget]
+///   see `FrameBudget`
 /// @param idleMs `connections.max.idle.ms`; -1 for no limit
 /// @param nativeTransport whether to use epoll where it is there
 public record NetworkConfig(

@@ -10,6 +10,21 @@ import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.net.frame.DirectMemory;
+import dev.odradek.broker.net.frame.FrameBudget;
+import dev.odradek.broker.net.http.HttpListener;
+import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.broker.net.listener.BindAdvice;
+import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.net.listener.ConnectionAdmission;
+import dev.odradek.broker.net.listener.ConnectionLimits;
+import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.net.loop.EventLoops;
+import dev.odradek.broker.net.loop.LoopRole;
+import dev.odradek.broker.net.outbound.SocketPeers;
+import dev.odradek.broker.net.response.AnswerSizes;
+import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.broker.net.tls.TlsEngines;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -420,7 +435,7 @@ public final class NetworkServer implements NodeNetwork {
     }
 
     /// Looks after all connections now, as it is otherwise done every second.
-    void sweep() {
+    public void sweep() {
         onEachLoop(this::sweep);
     }
 

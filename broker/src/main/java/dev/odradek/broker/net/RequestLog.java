@@ -1,9 +1,9 @@
 package dev.odradek.broker.net;
 
+import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.config.LoggableValue;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.LogNames;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;

@@ -5,6 +5,7 @@ import dev.odradek.base.measure.Tally;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.net.loop.LoopWork;
 
 /// Sees how the requests of one event loop end, and has them counted and logged.
 @OwnedBy("the event loop")

@@ -1,9 +1,9 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.text.LogNames;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.LogNames;
-import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.ApiKey;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.measure.Tally;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.net.tls.TlsEngines;
+import dev.odradek.broker.net.tls.TlsHandshake;
 import dev.odradek.broker.security.tls.ClientNames;
 import dev.odradek.wire.Principal;
 import io.netty.channel.Channel;

@@ -2,6 +2,7 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.net.response.AnswerStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;

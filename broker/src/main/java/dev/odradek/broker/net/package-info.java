@@ -4,7 +4,8 @@
 /// Files: none.
 ///
 /// Threads: each connection belongs to one event loop and is touched by no other; only the memory
-/// budgets and [dev.odradek.broker.net.ConnectionAdmission] are shared. Their locks are leaves.
+/// budgets and [dev.odradek.broker.net.listener.ConnectionAdmission] are shared. Their locks are
+/// leaves.
 @NullMarked
 package dev.odradek.broker.net;
 

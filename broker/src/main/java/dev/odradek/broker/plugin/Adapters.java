@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.ValueSource;
+import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.security.acl.PluggedAuthorizer;
@@ -44,7 +44,7 @@ public interface Adapters extends AutoCloseable {
 
     /// Looks whether the class of a reporter can be loaded.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when it cannot, or is none
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot, or is none
     void checkReporter(PluginClass named);
 
     /// Registers those of `security.providers` in this JVM, first ones first.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface PluggedReporters {
     /// Makes them, before the node takes part in anything.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when one cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when one cannot be used
     void start(BrokerConfig config);
 
     /// Makes and closes them as settings that were changed at run time want it, later and on a

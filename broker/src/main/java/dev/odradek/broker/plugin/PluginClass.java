@@ -1,9 +1,9 @@
 package dev.odradek.broker.plugin;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.MetricSettings;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.MetricSettings;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

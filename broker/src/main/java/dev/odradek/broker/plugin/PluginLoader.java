@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin;
 
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.LocalPath;
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
 import java.io.File;

@@ -3,24 +3,24 @@ package dev.odradek.broker.plugin;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.GroupSettings;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.MetricSettings;
-import dev.odradek.broker.config.NodeSettings;
-import dev.odradek.broker.config.QuotaSettings;
-import dev.odradek.broker.config.SecuritySettings;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.SslSettings;
-import dev.odradek.broker.config.ValueSource;
+import dev.odradek.broker.config.file.ValueSource;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.MetricSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.QuotaSettings;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.SslSettings;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
 import dev.odradek.broker.security.acl.PluggedAuthorizer;
 import dev.odradek.broker.security.quota.PluggedQuotas;
-import dev.odradek.broker.security.sasl.ClientMechanism;
 import dev.odradek.broker.security.sasl.PluggedSasl;
-import dev.odradek.broker.security.sasl.ServerMechanism;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.broker.security.tls.PluggedEngines;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.broker.telemetry.PluggedReceivers;
@@ -33,7 +33,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What the user's own classes do for a node. A class that cannot do what its setting says is an
-/// [dev.odradek.broker.config.InvalidSettingException], with one line.
+/// [dev.odradek.broker.config.setting.InvalidSettingException], with one line.
 public final class Plugins implements AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
@@ -196,7 +196,7 @@ public final class Plugins implements AutoCloseable {
 
     /// Whether the running node can have the reporters that changed settings name.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when it cannot
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot
     public void check(BrokerConfig wanted) {
         PluginClass.reporters(wanted).forEach(named -> adapters(named).checkReporter(named));
     }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.plugin;
 
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.metrics.Metrics;
 
 /// A node as reporters of metrics see it.
 ///

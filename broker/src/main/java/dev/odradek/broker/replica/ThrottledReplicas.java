@@ -1,8 +1,8 @@
 package dev.odradek.broker.replica;
 
-import dev.odradek.broker.config.Setting;
 import dev.odradek.broker.config.TopicConfig;
-import dev.odradek.broker.config.TopicSettings;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;

@@ -22,7 +22,7 @@ public final class CurrentLeaders {
 
     /// @param id -1 when nobody leads, or nobody knows
     /// @param epoch the leader epoch; -1 when nobody knows
-    record Leader(int id, int epoch) {}
+    public record Leader(int id, int epoch) {}
 
     public CurrentLeaders(MetadataCache cluster, PartitionLookup lookup) {
         this.cluster = cluster;
@@ -30,7 +30,7 @@ public final class CurrentLeaders {
     }
 
     /// What the replica here was told last; without one, what the newest image says.
-    Leader of(Uuid topicId, String topic, int partition, boolean byTopicId) {
+    public Leader of(Uuid topicId, String topic, int partition, boolean byTopicId) {
         if (lookup.find(topicId, topic, partition, byTopicId)
                 instanceof PartitionLookup.Found(var found)) {
             Leadership now = found.leadership();
@@ -45,13 +45,13 @@ public final class CurrentLeaders {
     }
 
     /// Where clients of `listener` reach a broker; empty when it is not there.
-    Optional<Endpoint> endpoint(int brokerId, String listener) {
+    public Optional<Endpoint> endpoint(int brokerId, String listener) {
         @Nullable BrokerRegistration broker = cluster.image().broker(brokerId);
         return broker == null || broker.fenced() ? Optional.empty() : broker.endpoint(listener);
     }
 
     /// The rack of a broker; null when it has none.
-    @Nullable String rack(int brokerId) {
+    public @Nullable String rack(int brokerId) {
         @Nullable BrokerRegistration broker = cluster.image().broker(brokerId);
         return broker == null ? null : broker.rack();
     }

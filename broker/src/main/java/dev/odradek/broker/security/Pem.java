@@ -1,7 +1,7 @@
 package dev.odradek.broker.security;
 
-import dev.odradek.broker.config.Password;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Setting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.AlgorithmParameters;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.base.disk.FileLease;
-import dev.odradek.broker.fetch.FileRecords;
+import dev.odradek.log.FileRecords;
 import dev.odradek.log.LogSlice;
 
 /// The batches of a slice that have acquired records.
@@ -15,8 +15,8 @@ record AcquiredSlice(LogSlice slice, int skippedBytes, int sizeBytes) implements
     }
 
     @Override
-    public long position() {
-        return (long) slice.position() + skippedBytes;
+    public int position() {
+        return slice.position() + skippedBytes;
     }
 
     @Override

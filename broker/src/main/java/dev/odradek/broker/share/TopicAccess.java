@@ -1,8 +1,8 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.fetch.FetchKey;
-import dev.odradek.broker.fetch.FetchRights;
+import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.share.ShareSession.Shared;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.storage;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.HostPort;
 import dev.odradek.broker.config.Listener;
+import dev.odradek.broker.config.setting.HostPort;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.core.VoterNode;

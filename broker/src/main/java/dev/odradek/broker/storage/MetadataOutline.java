@@ -1,6 +1,6 @@
 package dev.odradek.broker.storage;
 
-import dev.odradek.broker.config.TopicSettings;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.raft.record.RecordSerde;
 import dev.odradek.raft.record.VersionedRecord;

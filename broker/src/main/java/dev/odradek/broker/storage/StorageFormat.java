@@ -3,7 +3,7 @@ package dev.odradek.broker.storage;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.NodeSettings;
+import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.log.checkpoint.MetaProperties;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;

@@ -2,9 +2,9 @@ package dev.odradek.broker.telemetry;
 
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Meter;
+import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.metadata.ClusterImage;

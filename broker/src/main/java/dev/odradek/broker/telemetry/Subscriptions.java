@@ -1,7 +1,7 @@
 package dev.odradek.broker.telemetry;
 
 import dev.odradek.broker.config.ClientMetricsConfig;
-import dev.odradek.broker.config.ClientMetricsSettings;
+import dev.odradek.broker.config.table.ClientMetricsSettings;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.codec.Uuid;

@@ -3,6 +3,8 @@ package dev.odradek.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Voter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

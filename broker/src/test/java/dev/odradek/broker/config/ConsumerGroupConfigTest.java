@@ -2,6 +2,7 @@ package dev.odradek.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.file.QuickStart;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

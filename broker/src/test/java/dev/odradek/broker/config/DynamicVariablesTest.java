@@ -2,6 +2,14 @@ package dev.odradek.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.config.admin.ChangeOutcome;
+import dev.odradek.broker.config.admin.ClusterConfigRules;
+import dev.odradek.broker.config.admin.ConfigChanges;
+import dev.odradek.broker.config.admin.ConfigEntries;
+import dev.odradek.broker.config.admin.ConfigEntry;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;

@@ -3,6 +3,8 @@ package dev.odradek.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.config.file.ServerProperties;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.wire.Principal;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a node says about its properties when it starts.
-class StartTest {
+public class StartTest {
     @TempDir Path dir;
 
     @ParameterizedTest
@@ -388,13 +390,13 @@ class StartTest {
         }
     }
 
-    static BrokerConfig with(String name, String value) {
+    public static BrokerConfig with(String name, String value) {
         Map<String, String> properties = minimal();
         properties.put(name, value);
         return BrokerConfig.of(properties);
     }
 
-    static Map<String, String> minimal() {
+    public static Map<String, String> minimal() {
         return new TreeMap<>(
                 Map.of(
                         "process.roles", "broker,controller",

@@ -3,7 +3,11 @@ package dev.odradek.broker.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.net.HttpPages;
+import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.console.api.Operation;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.net.InetAddress;

@@ -2,9 +2,9 @@ package dev.odradek.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.metrics.text.MetricsText;
-import dev.odradek.broker.net.HttpPages;
+import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,6 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;

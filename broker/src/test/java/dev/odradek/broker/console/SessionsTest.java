@@ -2,6 +2,7 @@ package dev.odradek.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.console.cluster.Visitor;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.sim.SimClock;

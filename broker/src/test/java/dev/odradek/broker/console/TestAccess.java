@@ -2,9 +2,13 @@ package dev.odradek.broker.console;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.HttpAuthenticator;
+import dev.odradek.broker.console.access.ListenerPolicy;
+import dev.odradek.broker.console.access.Proxies;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.HttpMeters;
-import dev.odradek.broker.net.HttpPages;
+import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.wire.Principal;
 import java.net.InetAddress;
@@ -13,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Access rules and requests for tests without a node.
-final class TestAccess {
+public final class TestAccess {
     private TestAccess() {}
 
     /// One plaintext listener without passwords, and no authorizer.
@@ -40,7 +44,7 @@ final class TestAccess {
         return new HttpPages.Transport(new InetSocketAddress(peer, 50_000), null, false);
     }
 
-    static HttpPages.Request get(
+    public static HttpPages.Request get(
             String path,
             Map<String, List<String>> query,
             Map<String, String> headers,

@@ -4,13 +4,13 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.metadata.HostedPartitions;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;

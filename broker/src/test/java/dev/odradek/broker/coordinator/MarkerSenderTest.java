@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuickStart;
-import dev.odradek.broker.metadata.HostedPartitions;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;

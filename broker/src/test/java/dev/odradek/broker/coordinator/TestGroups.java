@@ -3,7 +3,7 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.ConsumerGroupConfig;
 import dev.odradek.broker.config.StreamsGroupConfig;
-import dev.odradek.broker.metadata.GroupTopics;
+import dev.odradek.broker.coordinator.cluster.GroupTopics;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.assignor.RangeAssignor;
 import dev.odradek.groups.assignor.UniformAssignor;

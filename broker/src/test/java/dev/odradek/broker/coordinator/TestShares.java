@@ -1,7 +1,7 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.metadata.GroupTopics;
+import dev.odradek.broker.coordinator.cluster.GroupTopics;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicaContext;

@@ -3,6 +3,7 @@ package dev.odradek.broker.fetch;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.wire.codec.Uuid;
 import java.util.ArrayList;
 import java.util.List;

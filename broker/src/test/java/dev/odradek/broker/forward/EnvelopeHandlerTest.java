@@ -8,7 +8,7 @@ import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.request.AclsDisabledHandler;
+import dev.odradek.broker.request.security.AclsDisabledHandler;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;

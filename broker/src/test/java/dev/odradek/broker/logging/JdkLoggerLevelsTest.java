@@ -2,7 +2,7 @@ package dev.odradek.broker.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.request.LoggerLevels;
+import dev.odradek.base.text.LoggerLevels;
 import java.util.List;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;

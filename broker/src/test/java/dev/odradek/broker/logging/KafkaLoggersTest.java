@@ -26,7 +26,7 @@ class KafkaLoggersTest {
     @ParameterizedTest
     @CsvSource({
         "dev.odradek.broker.Main, kafka",
-        "dev.odradek.broker.request.ProduceHandler, kafka",
+        "dev.odradek.broker.request.produce.ProduceHandler, kafka",
         "dev.odradek.controller.Controller, org.apache.kafka.controller",
         "dev.odradek.log.PartitionLog, org.apache.kafka",
         "dev.odradek.log.compact.LogCleaner, org.apache.kafka.storage.internals.log.LogCleaner",

@@ -1,6 +1,7 @@
 package dev.odradek.broker.metrics;
 
 import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
 import java.util.List;
 import java.util.TreeSet;
 import javax.management.MalformedObjectNameException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.fetch.FileRecords;
+import dev.odradek.log.FileRecords;
 import dev.odradek.sim.DiskCall;
 import dev.odradek.sim.DiskError;
 import dev.odradek.sim.MetadataOrder;
@@ -86,7 +86,7 @@ class ColdAnswersTest {
         }
     }
 
-    private record Stretch(FileLease lease, long position, int sizeBytes, AtomicInteger held)
+    private record Stretch(FileLease lease, int position, int sizeBytes, AtomicInteger held)
             implements FileRecords {
         @Override
         public void release() {

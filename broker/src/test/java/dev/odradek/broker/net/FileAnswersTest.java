@@ -7,7 +7,9 @@ import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.fetch.FileRecords;
+import dev.odradek.broker.net.response.FileStretch;
+import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.log.FileRecords;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
@@ -175,7 +177,7 @@ class FileAnswersTest {
         }
     }
 
-    private record Stretch(FileLease lease, long position, int sizeBytes, AtomicInteger held)
+    private record Stretch(FileLease lease, int position, int sizeBytes, AtomicInteger held)
             implements FileRecords {
         @Override
         public void release() {

@@ -10,6 +10,8 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.BlockingCall;
 import dev.odradek.base.task.LoopGuard;
 import dev.odradek.base.task.LoopThread;
+import dev.odradek.broker.net.loop.DetachingLoop;
+import dev.odradek.broker.net.loop.LoopWatchdog;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.ReadBound;

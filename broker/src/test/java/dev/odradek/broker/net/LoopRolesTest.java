@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.net.listener.ConnectionLimits;
+import dev.odradek.broker.net.loop.LoopCounts;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.Purposes;

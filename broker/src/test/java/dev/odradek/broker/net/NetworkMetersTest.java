@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ClientSoftware;
-import dev.odradek.broker.metrics.NetworkGauges;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.net.frame.DirectMemory;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;

@@ -50,11 +50,11 @@ public final class RawClient implements AutoCloseable {
     }
 
     /// Sends bytes given in hexadecimal; blanks do not count.
-    void sendHex(String hex) throws IOException {
+    public void sendHex(String hex) throws IOException {
         send(HexFormat.of().parseHex(hex.replace(" ", "")));
     }
 
-    void send(byte[] bytes) throws IOException {
+    public void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
@@ -64,7 +64,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /// A whole request with its length.
-    static byte[] frame(Api<?, ?> api, int version, int correlationId, Message request) {
+    public static byte[] frame(Api<?, ?> api, int version, int correlationId, Message request) {
         var header =
                 new RequestHeader()
                         .requestApiKey(api.key().id())
@@ -109,7 +109,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /// Whether the node ends the connection after sending fewer than `bytes`.
-    boolean endsWithin(int bytes) throws IOException {
+    public boolean endsWithin(int bytes) throws IOException {
         try {
             return in.readNBytes(bytes).length < bytes;
         } catch (SocketException _) {
@@ -118,7 +118,7 @@ public final class RawClient implements AutoCloseable {
     }
 
     /// What can be read without waiting.
-    int available() throws IOException {
+    public int available() throws IOException {
         return in.available();
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.measure.Metric;
-import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.base.measure.Metrics;
 import java.util.List;
 import java.util.TreeMap;
 

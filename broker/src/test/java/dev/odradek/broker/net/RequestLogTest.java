@@ -2,7 +2,7 @@ package dev.odradek.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.LogNames;
+import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;

@@ -3,6 +3,7 @@ package dev.odradek.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataResponse;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.Reply;
-import dev.odradek.broker.metrics.RequestGauges;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;

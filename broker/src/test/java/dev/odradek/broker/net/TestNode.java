@@ -10,8 +10,11 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas;
-import dev.odradek.broker.request.ApiVersionsHandler;
-import dev.odradek.broker.request.FeatureView;
+import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.net.listener.ConnectionLimits;
+import dev.odradek.broker.net.listener.ListenerBinding;
+import dev.odradek.broker.request.cluster.ApiVersionsHandler;
+import dev.odradek.broker.request.cluster.FeatureView;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,23 +25,24 @@ import java.util.function.BooleanSupplier;
 
 /// A node that is nothing but its network side, with handlers of the test. Closing it checks that
 /// every buffer was released.
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    final ManualClock clock = new ManualClock();
-    final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+    public final ManualClock clock = new ManualClock();
+    public final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     final ColdReads coldReads =
             new ColdReads(new ThreadTasks(clock, TestNode::onBug).pool("cold-read", 2), 4, clock);
-    final NetworkServer server;
+    public final NetworkServer server;
     private final LargeResponses largeResponses =
             new LargeResponses(new ThreadTasks(clock, TestNode::onBug), 1, clock);
     private final List<RawClient> clients = new ArrayList<>();
 
-    TestNode(RequestHandler<?, ?>... handlers) {
+    public TestNode(RequestHandler<?, ?>... handlers) {
         this(NetworkConfig.defaults(), ConnectionLimits.NONE, handlers);
     }
 
-    TestNode(NetworkConfig config, ConnectionLimits limits, RequestHandler<?, ?>... handlers) {
+    public TestNode(
+            NetworkConfig config, ConnectionLimits limits, RequestHandler<?, ?>... handlers) {
         this(
                 config,
                 limits,
@@ -50,7 +54,7 @@ final class TestNode implements AutoCloseable {
                 handlers);
     }
 
-    TestNode(
+    public TestNode(
             NetworkConfig config,
             ConnectionLimits limits,
             List<ListenerBinding> listeners,
@@ -74,11 +78,11 @@ final class TestNode implements AutoCloseable {
         throw new AssertionError(thread, failure);
     }
 
-    RawClient client() throws IOException {
+    public RawClient client() throws IOException {
         return client("CLIENTS");
     }
 
-    RawClient client(String listener) throws IOException {
+    public RawClient client(String listener) throws IOException {
         var client = new RawClient(server.port(listener));
         clients.add(client);
         return client;
@@ -90,12 +94,12 @@ final class TestNode implements AutoCloseable {
         return client;
     }
 
-    long closed(CloseReason reason) {
+    public long closed(CloseReason reason) {
         return server.closedCount(reason);
     }
 
     /// Waits until `claim` holds, looking again every millisecond.
-    static void await(String what, BooleanSupplier claim) {
+    public static void await(String what, BooleanSupplier claim) {
         long end = System.nanoTime() + WAIT_NANOS;
         while (!claim.getAsBoolean()) {
             if (System.nanoTime() > end) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.ServerProperties;
+import dev.odradek.broker.config.file.ServerProperties;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.peer.PeerLogin;
-import dev.odradek.broker.security.sasl.ClientMechanism;
 import dev.odradek.broker.security.sasl.PluggedSasl;
-import dev.odradek.broker.security.sasl.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;

@@ -2,7 +2,7 @@ package dev.odradek.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.fetch.FetchRights;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Traffic;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.fetch.FetchRights;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.PeerChannel;

@@ -7,6 +7,7 @@ import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.request.produce.TransactionVerifier;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
@@ -24,7 +25,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// The transaction coordinator of this node, played by a test.
-final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordinator {
+public final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordinator {
     private static final Uuid TRANSACTION_STATE_ID = new Uuid(40, 41);
 
     private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
@@ -38,7 +39,7 @@ final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordin
     ///
     /// @param cluster gets the topic of the transactions
     /// @param overrides settings that are not the defaults
-    TransactionVerifier verifier(
+    public TransactionVerifier verifier(
             TestCluster cluster, SimTasks tasks, Clock clock, Map<String, String> overrides) {
         cluster.topic(InternalTopics.TRANSACTION_STATE, TRANSACTION_STATE_ID)
                 .partition(TRANSACTION_STATE_ID, 0, TestLogs.BROKER, List.of(TestLogs.BROKER));
@@ -56,7 +57,7 @@ final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordin
         return new TransactionVerifier(sender, clock, () -> config);
     }
 
-    static BrokerConfig config(Map<String, String> overrides) {
+    public static BrokerConfig config(Map<String, String> overrides) {
         var properties =
                 new HashMap<>(
                         Map.of(
@@ -82,14 +83,14 @@ final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordin
     }
 
     /// How often it was asked.
-    int count() {
+    public int count() {
         return count;
     }
 
     /// Answers the question that has waited for longest, the same for all its partitions.
     ///
     /// @return the question
-    AddPartitionsToTxnTransaction answer(ErrorCode error) {
+    public AddPartitionsToTxnTransaction answer(ErrorCode error) {
         Asked asked = waiting.remove();
         var result =
                 new AddPartitionsToTxnResult().transactionalId(asked.transaction.transactionalId());

@@ -10,19 +10,17 @@ import static dev.odradek.broker.share.ShareMember.wanting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.config.ShareFetchConfig;
-import dev.odradek.broker.fetch.FetchKey;
-import dev.odradek.broker.fetch.FetchRights;
+import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.metrics.MetricReader;
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.ShareMetrics;
-import dev.odradek.broker.metrics.TrafficMetrics;
-import dev.odradek.broker.metrics.WaitingMetrics;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import dev.odradek.broker.share.ShareMember.Pending;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.producer.AppendOrigin;
@@ -127,7 +125,7 @@ class ShareFetchServiceTest {
     private MetricReader metrics() {
         var metrics = new Metrics();
         ShareMetrics.add(metrics, service.meters());
-        WaitingMetrics.addShares(metrics, service);
+        ShareMetrics.addSessions(metrics, service);
         TrafficMetrics.add(metrics, partition.meters().broker());
         return new MetricReader(metrics);
     }

@@ -4,10 +4,10 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.fetch.FetchRights;
-import dev.odradek.broker.fetch.ReleasableRecords;
+import dev.odradek.log.ReleasableRecords;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
 import dev.odradek.wire.message.ShareFetchRequest;

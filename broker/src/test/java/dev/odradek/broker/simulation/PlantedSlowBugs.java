@@ -71,7 +71,7 @@ final class PlantedSlowBugs {
                                     "a broker with a stalled directory gives up the replicas of all its directories")
                             .plantedBy(
                                     replaceCall(
-                                            "broker.metadata.DirectoryHandover",
+                                            "broker.replica.local.DirectoryHandover",
                                             "review",
                                             "contains",
                                             STAND_INS + "containsAnyDirectory"))
@@ -80,7 +80,7 @@ final class PlantedSlowBugs {
                             .describedAs("no other replica takes over from a stalled directory")
                             .plantedBy(
                                     dropCall(
-                                            "broker.metadata.DirectoryHandover",
+                                            "broker.replica.local.DirectoryHandover",
                                             "review",
                                             "mayWithdraw"))
                             .foundBy(IsolationChecks.STALLED_DIRECTORY_FAILS, 4, LONG),
@@ -89,7 +89,7 @@ final class PlantedSlowBugs {
                                     "a stalled directory fails although no other replica can take over")
                             .plantedBy(
                                     dropCall(
-                                            "broker.metadata.DirectoryHandover",
+                                            "broker.replica.local.DirectoryHandover",
                                             "isReplaced",
                                             "contains"))
                             .foundBy(IsolationChecks.NO_NEEDLESS_FAILURE, 17, LONG),
@@ -98,7 +98,7 @@ final class PlantedSlowBugs {
                                     "a produce request keeps its memory while it waits for a slow follower")
                             .plantedBy(
                                     dropCall(
-                                            "broker.request.ProduceAnswer",
+                                            "broker.request.produce.ProduceAnswer",
                                             "countDown",
                                             "finished"))
                             .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD),
@@ -106,7 +106,7 @@ final class PlantedSlowBugs {
                             .describedAs("an append never releases its reference to the request")
                             .plantedBy(
                                     dropCall(
-                                            "broker.request.PartitionAppend",
+                                            "broker.request.produce.PartitionAppend",
                                             "complete",
                                             "releaseRecords"))
                             .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD));

@@ -24,7 +24,7 @@ final class PlantedTransactionBugs {
                                             "refusalOfVerification",
                                             "verifiesTransactions"),
                                     dropCall(
-                                            "broker.request.TransactionVerifier$Verification",
+                                            "broker.request.produce.TransactionVerifier$Verification",
                                             "answered",
                                             "get",
                                             "java.util.Map"))

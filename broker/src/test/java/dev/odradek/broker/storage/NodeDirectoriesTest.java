@@ -7,7 +7,7 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuickStart;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.log.checkpoint.MetaProperties;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

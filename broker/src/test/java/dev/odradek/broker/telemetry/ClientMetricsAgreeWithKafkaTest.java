@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CaughtReply;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.request.GetTelemetrySubscriptionsHandler;
-import dev.odradek.broker.request.PushTelemetryHandler;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.GetTelemetrySubscriptionsRequest;

@@ -1,6 +1,6 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.base.measure.Metrics;
 import java.io.OutputStream;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

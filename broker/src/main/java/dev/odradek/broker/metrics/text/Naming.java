@@ -1,6 +1,6 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.metrics.MetricName;
+import dev.odradek.base.measure.MetricName;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;

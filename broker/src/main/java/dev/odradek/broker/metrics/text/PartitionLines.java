@@ -1,6 +1,6 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.metrics.PartitionTable;
+import dev.odradek.broker.partition.metrics.PartitionTable;
 import java.util.Arrays;
 import java.util.HashMap;
 

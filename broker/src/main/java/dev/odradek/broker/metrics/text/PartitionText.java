@@ -1,8 +1,8 @@
 package dev.odradek.broker.metrics.text;
 
-import dev.odradek.broker.metrics.PartitionTable;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.metrics.PartitionTable;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;

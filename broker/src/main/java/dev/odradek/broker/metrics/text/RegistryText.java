@@ -2,10 +2,10 @@ package dev.odradek.broker.metrics.text;
 
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Metric;
-import dev.odradek.broker.metrics.MetricName;
-import dev.odradek.broker.metrics.MetricSource;
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.PartitionSources;
+import dev.odradek.base.measure.MetricName;
+import dev.odradek.base.measure.MetricSource;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.partition.metrics.PartitionSources;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

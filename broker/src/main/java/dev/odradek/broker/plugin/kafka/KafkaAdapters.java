@@ -1,8 +1,8 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.ValueSource;
+import dev.odradek.broker.config.file.ValueSource;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.Adapters;

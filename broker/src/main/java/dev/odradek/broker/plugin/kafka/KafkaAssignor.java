@@ -24,7 +24,8 @@ final class KafkaAssignor implements Assignor {
     private final Plugin<ConsumerGroupPartitionAssignor> assignor;
     private final String name;
 
-    /// @throws dev.odradek.broker.config.InvalidSettingException when it does not tell its name
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it does not tell its
+    ///   name
     KafkaAssignor(Plugin<ConsumerGroupPartitionAssignor> assignor) {
         this.assignor = assignor;
         try {

@@ -1,8 +1,8 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.config.Listener;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.security.acl.Action;
 import dev.odradek.broker.security.acl.Client;
 import dev.odradek.broker.security.acl.PluggedAuthorizer;

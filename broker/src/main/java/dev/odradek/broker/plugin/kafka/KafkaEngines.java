@@ -1,9 +1,9 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.config.SecurityProtocol;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.SslSettings;
 import dev.odradek.broker.security.tls.ClientNames;
 import dev.odradek.broker.security.tls.PluggedEngines;
 import dev.odradek.broker.security.tls.TlsSettings;

@@ -6,8 +6,8 @@ import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricName;
 import dev.odradek.base.measure.Timer;
-import dev.odradek.broker.metrics.MetricName;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ final class KafkaRegistries {
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(KafkaRegistries.class));
 
-    private final dev.odradek.broker.metrics.Metrics node;
+    private final dev.odradek.base.measure.Metrics node;
     private final Metrics attributes;
     private final MetricsRegistry named = KafkaYammerMetrics.defaultRegistry();
 
@@ -55,7 +55,7 @@ final class KafkaRegistries {
     private long round;
 
     /// @param attributes the registry of Kafka's clients
-    KafkaRegistries(dev.odradek.broker.metrics.Metrics node, Metrics attributes) {
+    KafkaRegistries(dev.odradek.base.measure.Metrics node, Metrics attributes) {
         this.node = node;
         this.attributes = attributes;
     }

@@ -2,8 +2,8 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.MetricSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.MetricSettings;
 import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.base.logging.RateLimitedLog;
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.plugin.PluginClass;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;

@@ -25,7 +25,8 @@ final class Reporter implements MetricsReporter {
     private @Nullable ClientTelemetryExporter exporter;
     private volatile boolean isLeft;
 
-    /// @throws dev.odradek.broker.config.InvalidSettingException when the class cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when the class cannot be
+    ///   used
     Reporter(PluginClass named, Map<String, ?> settings, MetricsContext context, String clusterId) {
         this.plugin = Plugin.make(named, MetricsReporter.class, settings);
         this.context = context;
@@ -43,7 +44,8 @@ final class Reporter implements MetricsReporter {
 
     /// Starts the class.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when it fails, and is closed
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it fails, and is
+    ///   closed
     @Override
     public void init(List<KafkaMetric> metrics) {
         try {

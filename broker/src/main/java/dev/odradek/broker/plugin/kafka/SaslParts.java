@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

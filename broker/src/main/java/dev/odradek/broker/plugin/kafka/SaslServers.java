@@ -1,7 +1,7 @@
 package dev.odradek.broker.plugin.kafka;
 
-import dev.odradek.broker.security.sasl.BearerToken;
-import dev.odradek.broker.security.sasl.CompletedSaslServer;
+import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
+import dev.odradek.broker.security.sasl.oauth.BearerToken;
 import dev.odradek.wire.Principal;
 import java.util.HashMap;
 import java.util.Map;

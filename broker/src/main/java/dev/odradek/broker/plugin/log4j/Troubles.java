@@ -1,6 +1,6 @@
 package dev.odradek.broker.plugin.log4j;
 
-import dev.odradek.broker.dispatch.LogText;
+import dev.odradek.base.text.LogText;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.fetch.FetchRights;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ResourceType;

@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.acl;
 
-import dev.odradek.broker.fetch.FetchKey;
-import dev.odradek.broker.fetch.FetchRights;
+import dev.odradek.broker.dispatch.FetchKey;
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ErrorCode;

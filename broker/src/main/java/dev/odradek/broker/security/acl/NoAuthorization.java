@@ -1,9 +1,9 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.fetch.FetchRights;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.Api;

@@ -35,7 +35,7 @@ public interface PluggedAuthorizer extends Authorizer {
     /// Begins to read its rules.
     ///
     /// @return by the name of each listener what completes when that may open
-    /// @throws dev.odradek.broker.config.InvalidSettingException when it cannot
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot
     Map<String, CompletionStage<Void>> start(Node node);
 
     /// Takes over the access control list, if it keeps its rules there; on the metadata queue.

@@ -1,8 +1,8 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.base.text.LogNames;
+import dev.odradek.base.text.LogText;
 import dev.odradek.broker.config.AuthorizerSettings;
-import dev.odradek.broker.dispatch.LogNames;
-import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.metadata.AclEntry;
 import dev.odradek.metadata.AclEntry.PatternType;
 import dev.odradek.metadata.AclEntry.PermissionType;

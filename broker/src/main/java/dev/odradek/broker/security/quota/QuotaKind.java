@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.quota;
 
-import dev.odradek.broker.config.EntityQuotaSettings;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.EntityQuotaSettings;
 
 /// What a quota limits.
 public enum QuotaKind {

@@ -3,7 +3,7 @@ package dev.odradek.broker.security.quota;
 import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.RateLimiter;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuotaSettings;
+import dev.odradek.broker.config.table.QuotaSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ResponseSlot;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@ package dev.odradek.broker.security.sasl;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.peer.PeerLogin;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 
 /// How this node logs in at others, off their event loops.
 record NodeLogin(String mechanism, ClientMechanism client, WorkerPool workers)

@@ -1,6 +1,8 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import java.nio.charset.StandardCharsets;
 
 /// PLAIN, as the one who logs in: a single token. Source: RFC 4616.

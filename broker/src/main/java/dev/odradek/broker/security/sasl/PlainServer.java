@@ -1,6 +1,9 @@
 package dev.odradek.broker.security.sasl;
 
-import dev.odradek.broker.dispatch.LogText;
+import dev.odradek.base.text.LogText;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,12 +1,13 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.text.LogText;
 import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.LogText;
 import dev.odradek.broker.dispatch.ResponseSlot;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.Principal;

@@ -4,6 +4,8 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,16 +1,21 @@
 package dev.odradek.broker.security.sasl;
 
-import static dev.odradek.broker.config.SaslSettings.SASL_CLIENT_CALLBACK_HANDLER_CLASS;
-import static dev.odradek.broker.config.SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
-import static dev.odradek.broker.config.SaslSettings.SASL_LOGIN_CLASS;
-import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS;
-import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
-import static dev.odradek.broker.config.SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
-import static dev.odradek.broker.config.SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_CLIENT_CALLBACK_HANDLER_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_LOGIN_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
+import static dev.odradek.broker.config.table.SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.SecuritySettings;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.security.sasl.kerberos.GssapiSetup;
+import dev.odradek.broker.security.sasl.mechanism.JaasConfig;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.KafkaClasses;
+import dev.odradek.broker.security.sasl.oauth.OAuthSetup;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;

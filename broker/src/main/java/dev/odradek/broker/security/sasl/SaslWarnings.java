@@ -1,8 +1,13 @@
 package dev.odradek.broker.security.sasl;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.SaslSettings;
-import dev.odradek.broker.config.Setting;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.security.sasl.mechanism.JaasConfig;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.oauth.OAuthExtensions;
+import dev.odradek.broker.security.sasl.oauth.OAuthSetup;
+import dev.odradek.broker.security.sasl.oauth.UnsecuredTokenValidator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

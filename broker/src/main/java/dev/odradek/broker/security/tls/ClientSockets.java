@@ -2,8 +2,8 @@ package dev.odradek.broker.security.tls;
 
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.SslSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,9 +1,9 @@
 package dev.odradek.broker.security.tls;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SslSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

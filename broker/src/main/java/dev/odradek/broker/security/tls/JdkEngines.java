@@ -1,8 +1,8 @@
 package dev.odradek.broker.security.tls;
 
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SslSettings;
 import java.security.KeyManagementException;
 import java.util.List;
 import java.util.function.Consumer;

@@ -16,7 +16,8 @@ public interface PluggedEngines {
 
     /// Refuses settings that somebody wants to change at run time.
     ///
-    /// @throws dev.odradek.broker.config.InvalidSettingException when the class cannot use them
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when the class cannot use
+    ///   them
     void check(BrokerConfig wanted);
 
     /// Takes over settings that were changed at run time, for new connections.

@@ -1,10 +1,10 @@
 package dev.odradek.broker.security.tls;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.broker.config.LocalPath;
-import dev.odradek.broker.config.Password;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SslSettings;
 import dev.odradek.broker.security.Pem;
 import dev.odradek.broker.security.SmallFile;
 import java.io.ByteArrayInputStream;
@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the key store and the trust store of a listener, from files or from the properties. What
-/// cannot be read is an [dev.odradek.broker.config.InvalidSettingException] with a line that says
-/// what to do.
+/// cannot be read is an [dev.odradek.broker.config.setting.InvalidSettingException] with a line
+/// that says what to do.
 ///
 /// Source: Kafka DefaultSslEngineFactory.
 final class StoreReader {

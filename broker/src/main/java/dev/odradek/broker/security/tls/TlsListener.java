@@ -3,7 +3,7 @@ package dev.odradek.broker.security.tls;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

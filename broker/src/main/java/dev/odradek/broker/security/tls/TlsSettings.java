@@ -3,11 +3,11 @@ package dev.odradek.broker.security.tls;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.FileStamp;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
 import dev.odradek.broker.config.SecurityProtocol;
-import dev.odradek.broker.config.SecuritySettings;
-import dev.odradek.broker.config.Setting;
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SecuritySettings;
+import dev.odradek.broker.config.table.SslSettings;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
 
     /// Who clients are: what their certificates say, unless they log in by SASL.
     public ClientNames clientNames() {
-        if (hasLogins() || SecuritySettings.hasOwnPrincipals(config, listener)) {
+        if (hasLogins() || config.hasOwnPrincipals(listener)) {
             return ClientNames.NONE;
         }
         Setting<String> setting = SslSettings.SSL_PRINCIPAL_MAPPING_RULES;

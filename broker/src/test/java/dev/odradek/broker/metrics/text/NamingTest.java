@@ -3,7 +3,7 @@ package dev.odradek.broker.metrics.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.measure.Metric;
-import dev.odradek.broker.metrics.Metrics;
+import dev.odradek.base.measure.Metrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

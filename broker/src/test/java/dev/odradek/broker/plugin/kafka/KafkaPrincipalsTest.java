@@ -2,7 +2,7 @@ package dev.odradek.broker.plugin.kafka;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.plugin.PluginClass;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.odradek.broker.plugin.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuickStart;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.security.quota.QuotaKind;

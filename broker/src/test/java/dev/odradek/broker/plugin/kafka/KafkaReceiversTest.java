@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.InvalidSettingException;
-import dev.odradek.broker.config.QuickStart;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.metrics.Metrics;
 import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.ReportedNode;
 import dev.odradek.broker.telemetry.PluggedReceivers;

@@ -3,12 +3,12 @@ package dev.odradek.broker.plugin.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.config.InvalidSettingException;
+import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.peer.PeerLogin;
-import dev.odradek.broker.security.sasl.BearerToken;
-import dev.odradek.broker.security.sasl.CompletedSaslServer;
 import dev.odradek.broker.security.sasl.SaslNode;
-import dev.odradek.broker.security.sasl.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.oauth.BearerToken;
 import dev.odradek.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;

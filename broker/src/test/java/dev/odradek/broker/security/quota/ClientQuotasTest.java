@@ -4,16 +4,15 @@ import static dev.odradek.broker.security.quota.SetQuotas.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.BrokerConfig;
-import dev.odradek.broker.config.QuickStart;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metrics.MetricReader;
-import dev.odradek.broker.metrics.Metrics;
-import dev.odradek.broker.metrics.QuotaGauges;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.sim.SimClock;

@@ -3,8 +3,10 @@ package dev.odradek.broker.security.sasl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.security.sasl.ServerExchange.Accepted;
-import dev.odradek.broker.security.sasl.ServerExchange.Refused;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
 import java.util.List;
 import java.util.Map;
 import javax.security.auth.login.AppConfigurationEntry;

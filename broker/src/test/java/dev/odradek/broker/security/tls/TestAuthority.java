@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.tls;
 
-import dev.odradek.broker.config.SslSettings;
+import dev.odradek.broker.config.table.SslSettings;
 import dev.odradek.broker.security.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

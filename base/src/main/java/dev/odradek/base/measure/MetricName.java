@@ -1,0 +1,100 @@
+package dev.odradek.base.measure;
+
+import dev.odradek.base.check.Invariant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.management.ObjectName;
+
+/// What metrics of one kind have in common in the names of their MBeans, such as
+/// `kafka.log:type=Log,name=Size,topic=*,partition=*`.
+///
+/// @param domain what the MBean's name begins with
+/// @param type value of the key `type`
+/// @param name value of the key `name`; empty where there is none, as with an MBean that has
+///   several metrics for attributes
+/// @param keys the other keys, in Kafka's order; by their values the metrics differ
+public record MetricName(String domain, String type, String name, List<String> keys)
+        implements Comparable<MetricName> {
+    private static final String ANY = "*";
+    private static final String TYPE = "type=";
+    private static final String NAME = "name=";
+
+    /// Kafka writes other values in quotes.
+    private static final Pattern PLAIN = Pattern.compile("[\\w\\-%. \t]*");
+
+    /// A name as it was written down.
+    ///
+    /// @param values those of the keys; empty where all are open
+    record Parsed(MetricName name, List<String> values) {}
+
+    /// @param text as above: `type` first, then `name` if there is one; each other key has a value,
+    ///   or each has `*`
+    static Parsed parse(String text) {
+        int colon = text.indexOf(':');
+        var parts = new ArrayList<>(List.of(text.substring(colon + 1).split(",", -1)));
+        String first = parts.removeFirst();
+        Invariant.check(first.startsWith(TYPE), "metric %s has no type", text);
+        boolean isNamed = !parts.isEmpty() && parts.getFirst().startsWith(NAME);
+        String name = isNamed ? parts.removeFirst().substring(NAME.length()) : "";
+        var keys = new ArrayList<String>();
+        var values = new ArrayList<String>();
+        for (String part : parts) {
+            int equals = part.indexOf('=');
+            keys.add(part.substring(0, equals));
+            String value = part.substring(equals + 1);
+            if (!value.equals(ANY)) {
+                values.add(value);
+            }
+        }
+        Invariant.check(
+                values.isEmpty() || values.size() == keys.size(),
+                "metric %s leaves some keys open",
+                text);
+        return new Parsed(
+                new MetricName(
+                        text.substring(0, colon),
+                        first.substring(TYPE.length()),
+                        name,
+                        List.copyOf(keys)),
+                List.copyOf(values));
+    }
+
+    /// Those without keys first.
+    private static final Comparator<MetricName> ORDER =
+            Comparator.comparing(MetricName::domain)
+                    .thenComparing(MetricName::type)
+                    .thenComparing(MetricName::name)
+                    .thenComparing(name -> String.join(",", name.keys()));
+
+    MetricName withoutKeys() {
+        return new MetricName(domain, type, name, List.of());
+    }
+
+    @Override
+    public int compareTo(MetricName other) {
+        return ORDER.compare(this, other);
+    }
+
+    /// The name of the MBean with these values of [#keys()].
+    public String beanName(List<String> values) {
+        var text = new StringBuilder(domain).append(":type=").append(type);
+        if (!name.isEmpty()) {
+            text.append(",name=").append(name);
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            text.append(',').append(keys.get(i)).append('=').append(written(values.get(i)));
+        }
+        return text.toString();
+    }
+
+    private static String written(String value) {
+        return PLAIN.matcher(value).matches() ? value : ObjectName.quote(value);
+    }
+
+    @Override
+    public String toString() {
+        return beanName(keys.stream().map(_ -> ANY).toList()).replace("\"\\*\"", ANY);
+    }
+}

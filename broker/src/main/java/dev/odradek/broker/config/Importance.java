@@ -1,8 +1,0 @@
-package dev.odradek.broker.config;
-
-/// How much most installations care.
-public enum Importance {
-    HIGH,
-    MEDIUM,
-    LOW
-}

@@ -1,0 +1,56 @@
+package dev.odradek.broker.config.admin;
+
+import dev.odradek.broker.config.ClientMetricsConfig;
+import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.ClientMetricsSettings;
+import dev.odradek.broker.config.table.Settings;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a subscription to client metrics may say. Source: Kafka ClientMetricsConfigs.validate.
+final class ClientMetricsOverrides {
+    private static final int LEAST_INTERVAL_MS = 100;
+    private static final int MOST_INTERVAL_MS = 3_600_000;
+
+    private ClientMetricsOverrides() {}
+
+    /// @param changed the values that it does not have yet
+    /// @return null when the subscription may have them
+    static @Nullable Refused check(Map<String, String> changed) {
+        for (Map.Entry<String, String> entry : changed.entrySet()) {
+            Setting<?> setting = Settings.find(Scope.CLIENT_METRICS, entry.getKey());
+            if (setting == null) {
+                return Refused.invalidRequest(
+                        "Unknown client metrics configuration: " + entry.getKey());
+            }
+            try {
+                setting.parse(entry.getValue());
+            } catch (InvalidSettingException e) {
+                return Refused.invalidConfig(e.line());
+            }
+        }
+        String interval = changed.get(ClientMetricsSettings.INTERVAL_MS.name());
+        if (interval != null) {
+            int ms = ClientMetricsSettings.INTERVAL_MS.parse(interval);
+            if (ms < LEAST_INTERVAL_MS || ms > MOST_INTERVAL_MS) {
+                return Refused.invalidRequest(
+                        "Invalid value "
+                                + ms
+                                + " for interval.ms, interval must be between 100 and 3600000 (1 hour)");
+            }
+        }
+        return matches(changed.getOrDefault(ClientMetricsSettings.MATCH.name(), ""));
+    }
+
+    private static @Nullable Refused matches(String text) {
+        for (String pair : ClientMetricsSettings.MATCH.parse(text)) {
+            if (ClientMetricsConfig.Condition.of(pair) == null) {
+                return Refused.invalidConfig("Illegal client matching pattern: " + pair);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,211 @@
+package dev.odradek.broker.config.admin;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.DynamicVariables;
+import dev.odradek.broker.config.StoredValue;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.setting.Synonym;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.Settings;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.controller.spi.ConfigRules;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ConfigsImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicNames;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What the table of settings tells the controller. Source: Kafka ControllerConfigurationValidator
+/// and KafkaConfigSchema.
+public final class ClusterConfigRules implements ConfigRules {
+    private final Supplier<BrokerConfig> node;
+
+    /// @param node the configuration of this node that holds right now; from any thread
+    public ClusterConfigRules(Supplier<BrokerConfig> node) {
+        this.node = node;
+    }
+
+    @Override
+    public ApiError validate(
+            ConfigResource resource, Map<String, String> configs, Map<String, String> before) {
+        var refused =
+                switch (resource.type()) {
+                    case TOPIC -> {
+                        if (resource.name().isEmpty()) {
+                            yield ChangeOutcome.Refused.invalidRequest(
+                                    "Default topic resources are not allowed.");
+                        }
+                        Optional<String> fault = TopicNames.fault(resource.name());
+                        if (fault.isPresent()) {
+                            yield new ChangeOutcome.Refused(
+                                    ErrorCode.INVALID_TOPIC_EXCEPTION.code(), fault.get());
+                        }
+                        yield changes().validate(Scope.TOPIC, resource.name(), configs, before);
+                    }
+                    case BROKER -> validateBroker(resource.name(), configs, before);
+                    case CLIENT_METRICS ->
+                            changes()
+                                    .validate(
+                                            Scope.CLIENT_METRICS, resource.name(), configs, before);
+                    case GROUP -> changes().validate(Scope.GROUP, resource.name(), configs, before);
+                    case UNKNOWN, BROKER_LOGGER ->
+                            ChangeOutcome.Refused.invalidRequest(
+                                    "Unknown resource type " + resource.type());
+                };
+        return refused == null
+                ? ApiError.NONE
+                : new ApiError(ErrorCode.of(refused.errorCode()), refused.message());
+    }
+
+    private ConfigChanges changes() {
+        return new ConfigChanges(node.get());
+    }
+
+    /// Whether settings fit a broker's file can be judged by that broker alone. It has done so when
+    /// the change came through it; one that was sent to a controller is judged without.
+    private ChangeOutcome.@Nullable Refused validateBroker(
+            String name, Map<String, String> configs, Map<String, String> before) {
+        if (name.isEmpty()) {
+            return ConfigChanges.validateForAnyBroker(configs, before, false);
+        }
+        int id;
+        try {
+            id = Integer.parseInt(name);
+        } catch (NumberFormatException _) {
+            return ChangeOutcome.Refused.invalidRequest(
+                    "Unable to parse broker name as a base 10 number.");
+        }
+        if (id < 0) {
+            return ChangeOutcome.Refused.invalidRequest("Invalid negative broker ID.");
+        }
+        // Config providers may block, so they are never queried on the controller's thread.
+        BrokerConfig own = node.get();
+        boolean hasVariables =
+                DynamicVariables.occurIn(configs)
+                        || DynamicVariables.occurIn(own.clusterDefaults());
+        return id == own.nodeId() && !hasVariables
+                ? changes().validate(Scope.BROKER, name, configs, before)
+                : ConfigChanges.validateForAnyBroker(configs, before, true);
+    }
+
+    private static @Nullable Setting<?> find(ConfigResource.Type type, String name) {
+        return switch (type) {
+            case TOPIC -> Settings.find(Scope.TOPIC, name);
+            case BROKER -> Settings.find(Scope.BROKER, name);
+            case GROUP -> Settings.find(Scope.GROUP, name);
+            case CLIENT_METRICS -> Settings.find(Scope.CLIENT_METRICS, name);
+            case UNKNOWN, BROKER_LOGGER -> null;
+        };
+    }
+
+    @Override
+    public boolean isList(ConfigResource.Type type, String name) {
+        Setting<?> setting = find(type, name);
+        return setting != null && setting.type() == SettingType.LIST;
+    }
+
+    @Override
+    public String stored(ConfigResource.Type type, String name, String value) {
+        Setting<?> setting = find(type, name);
+        return setting != null && setting.type().isScalar() ? value.trim() : value;
+    }
+
+    @Override
+    public @Nullable String defaultValue(ConfigResource.Type type, String name) {
+        Setting<?> setting = find(type, name);
+        Object value = setting == null ? null : setting.defaultValue();
+        return value == null ? null : SettingType.render(value);
+    }
+
+    @Override
+    public @Nullable String topicValue(ConfigsImage configs, String topic, String name) {
+        Map<String, String> overrides = configs.ofTopic(topic);
+        Setting<?> setting = Settings.find(Scope.TOPIC, name);
+        return setting == null
+                ? overrides.get(name)
+                : effective(setting, overrides, nodeValues(configs)).value();
+    }
+
+    /// A stored value as its type writes it, without blanks; null where there is none, or none that
+    /// can be read.
+    private static @Nullable String read(Scope scope, String name, Map<String, String> stored) {
+        String text = stored.get(name);
+        Setting<?> setting = text == null ? null : Settings.find(scope, name);
+        if (text == null || setting == null) {
+            return null;
+        }
+        Object value = StoredValue.of(setting, text).value();
+        return value == null ? null : SettingType.render(value);
+    }
+
+    @Override
+    public List<EffectiveConfig> topicConfigs(ConfigsImage configs, Map<String, String> overrides) {
+        List<NodeValues> nodeValues = nodeValues(configs);
+        return Settings.of(Scope.TOPIC).values().stream()
+                .filter(setting -> !setting.isInternal() || overrides.containsKey(setting.name()))
+                .map(setting -> effective(setting, overrides, nodeValues))
+                .sorted(Comparator.comparing(EffectiveConfig::name))
+                .toList();
+    }
+
+    /// Raw values of broker settings, all from one source.
+    private record NodeValues(ConfigSource source, Map<String, String> values) {}
+
+    /// The stronger source first.
+    private List<NodeValues> nodeValues(ConfigsImage configs) {
+        var config = node.get();
+        return List.of(
+                new NodeValues(
+                        ConfigSource.DYNAMIC_BROKER,
+                        config.variables()
+                                .apply(configs.of(ConfigResource.broker(config.nodeId())))),
+                new NodeValues(
+                        ConfigSource.DYNAMIC_DEFAULT_BROKER,
+                        config.variables().apply(configs.of(ConfigResource.ALL_BROKERS))),
+                new NodeValues(ConfigSource.STATIC_BROKER, config.fileValues()));
+    }
+
+    private static EffectiveConfig effective(
+            Setting<?> setting, Map<String, String> overrides, List<NodeValues> nodeValues) {
+        String own = read(Scope.TOPIC, setting.name(), overrides);
+        if (own != null) {
+            return effective(setting, own, ConfigSource.TOPIC);
+        }
+        for (NodeValues each : nodeValues) {
+            for (Synonym synonym : setting.synonyms()) {
+                String value = read(Scope.BROKER, synonym.name(), each.values());
+                if (value != null) {
+                    String fitting =
+                            synonym.factor() == 1
+                                    ? value
+                                    : Long.toString(Long.parseLong(value) * synonym.factor());
+                    return effective(setting, fitting, each.source());
+                }
+            }
+        }
+        Object byDefault = setting.defaultValue();
+        return effective(
+                setting,
+                byDefault == null ? null : SettingType.render(byDefault),
+                ConfigSource.DEFAULT);
+    }
+
+    private static EffectiveConfig effective(
+            Setting<?> setting, @Nullable String value, ConfigSource source) {
+        return new EffectiveConfig(setting.name(), value, source.code(), setting.isSensitive());
+    }
+
+    @Override
+    public int staticMinInsyncReplicas() {
+        Setting<Integer> setting = LogSettings.MIN_INSYNC_REPLICAS;
+        String text = node.get().fileValues().get(setting.name());
+        return text == null ? setting.defaultValue() : setting.parse(text);
+    }
+}

@@ -1,0 +1,351 @@
+package dev.odradek.broker.config.admin;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.DynamicRules;
+import dev.odradek.broker.config.DynamicVariables;
+import dev.odradek.broker.config.Protection;
+import dev.odradek.broker.config.RunningChecks;
+import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
+import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.setting.SettingType;
+import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.TopicSettings;
+import dev.odradek.controller.config.ListEdit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Decides on changes to the configuration of topics, brokers, groups and client metrics
+/// subscriptions.
+///
+/// Source: Kafka ConfigAdminManager (what the broker checks), ConfigurationControlManager and
+/// ControllerConfigurationValidator (what the controller checks).
+public final class ConfigChanges {
+    private final BrokerConfig broker;
+
+    /// @param broker the configuration of the node that decides
+    public ConfigChanges(BrokerConfig broker) {
+        this.broker = broker;
+    }
+
+    /// IncrementalAlterConfigs on one resource.
+    ///
+    /// @param scope TOPIC, BROKER, GROUP or CLIENT_METRICS
+    /// @param resource name of the resource; empty for the cluster default of brokers
+    /// @param existing raw values that the resource has
+    public ChangeOutcome incremental(
+            Scope scope,
+            String resource,
+            Map<String, String> existing,
+            List<ConfigChange> changes) {
+        Refused malformed = malformed(scope, resource, changes);
+        if (malformed != null) {
+            return malformed;
+        }
+        Map<String, String> wanted = new TreeMap<>(existing);
+        Map<String, Optional<String>> written = new TreeMap<>();
+        for (ConfigChange change : changes) {
+            if (isForLists(change) && !isList(scope, change.name())) {
+                return Refused.invalidConfig(
+                        "Can't "
+                                + change.operation()
+                                + " to key "
+                                + change.name()
+                                + " because its type is not LIST.");
+            }
+            String before = existing.get(change.name());
+            String after = apply(scope, before, change);
+            if (after == null) {
+                wanted.remove(change.name());
+            } else {
+                wanted.put(change.name(), after);
+            }
+            if (scope == Scope.BROKER || !Objects.equals(before, after)) {
+                written.put(change.name(), Optional.ofNullable(after));
+            }
+        }
+        return outcome(scope, resource, existing, wanted, written);
+    }
+
+    /// AlterConfigs on one resource: what is not wanted any more is removed.
+    ///
+    /// @param wanted raw values that the resource shall have from now on
+    public ChangeOutcome replace(
+            Scope scope,
+            String resource,
+            Map<String, String> existing,
+            Map<String, String> wanted) {
+        Refused malformed = malformed(scope, resource, List.of());
+        if (malformed != null) {
+            return malformed;
+        }
+        Map<String, Optional<String>> written = new TreeMap<>();
+        wanted.forEach((name, value) -> {
+            if (scope == Scope.BROKER || !value.equals(existing.get(name))) {
+                written.put(name, Optional.of(value));
+            }
+        });
+        existing.keySet().stream()
+                .filter(name -> !wanted.containsKey(name))
+                .forEach(name -> written.put(name, Optional.empty()));
+        return outcome(scope, resource, existing, wanted, written);
+    }
+
+    /// Checks the configuration that a resource is to have, as CreateTopics does too. What it has
+    /// already is not judged: another release may have stored it, and it must not stand in the way
+    /// of every other change.
+    ///
+    /// @param wanted raw values of the resource
+    /// @param existing raw values that it has so far; empty for a new one
+    /// @return null when it is valid
+    public @Nullable Refused validate(
+            Scope scope,
+            String resource,
+            Map<String, String> wanted,
+            Map<String, String> existing) {
+        Map<String, String> changed = new TreeMap<>(wanted);
+        changed.entrySet().removeAll(existing.entrySet());
+        return switch (scope) {
+            case TOPIC -> validateTopic(wanted, changed, existing);
+            case BROKER -> validateBroker(resource, wanted, changed, existing);
+            case GROUP ->
+                    resource.isEmpty()
+                            ? Refused.invalidRequest("Default group resources are not allowed.")
+                            : GroupOverrides.check(broker, wanted, changed, existing);
+            case CLIENT_METRICS ->
+                    resource.isEmpty()
+                            ? Refused.invalidRequest("Subscription name can't be empty")
+                            : ClientMetricsOverrides.check(changed);
+            case BROKER_AT_RUN_TIME, USER_OR_CLIENT, IP ->
+                    Refused.invalidRequest("Unknown resource type " + scope);
+        };
+    }
+
+    /// Checks a change for all brokers, or for another one, as far as it is right or wrong for each
+    /// of them: whether its settings may be changed so, and their values.
+    ///
+    /// @return null when it is valid
+    static @Nullable Refused validateForAnyBroker(
+            Map<String, String> wanted, Map<String, String> existing, boolean forOneBroker) {
+        Map<String, String> changed = new TreeMap<>(wanted);
+        changed.entrySet().removeAll(existing.entrySet());
+        try {
+            DynamicRules.check(changed, forOneBroker, null);
+            return null;
+        } catch (InvalidSettingException e) {
+            return Refused.invalidRequest(e.line());
+        }
+    }
+
+    private ChangeOutcome outcome(
+            Scope scope,
+            String resource,
+            Map<String, String> existing,
+            Map<String, String> wanted,
+            Map<String, Optional<String>> written) {
+        for (Optional<String> value : written.values()) {
+            if (value.isPresent() && value.get().length() > Short.MAX_VALUE) {
+                return Refused.invalidConfig(
+                        "The configuration value cannot be added because it exceeds the maximum"
+                                + " value size of "
+                                + Short.MAX_VALUE
+                                + " bytes.");
+            }
+        }
+        Refused refused = validate(scope, resource, wanted, existing);
+        return refused == null ? new Accepted(written, wanted) : refused;
+    }
+
+    private @Nullable Refused malformed(Scope scope, String resource, List<ConfigChange> changes) {
+        Set<String> names = new HashSet<>();
+        List<String> withoutValue = new ArrayList<>();
+        for (ConfigChange change : changes) {
+            if (!names.add(change.name())) {
+                return Refused.invalidRequest("Error due to duplicate config keys");
+            }
+            if (change.value() == null && change.operation() != ConfigChange.Operation.DELETE) {
+                withoutValue.add(change.name());
+            }
+        }
+        if (!withoutValue.isEmpty()) {
+            return Refused.invalidRequest(
+                    "Null value not supported for : " + String.join(", ", withoutValue));
+        }
+        if (scope == Scope.BROKER && !resource.isEmpty()) {
+            return otherBroker(resource);
+        }
+        if (scope == Scope.TOPIC && resource.isEmpty()) {
+            return Refused.invalidRequest("Default topic resources are not allowed.");
+        }
+        return null;
+    }
+
+    private @Nullable Refused otherBroker(String resource) {
+        try {
+            return Integer.parseInt(resource) == broker.nodeId()
+                    ? null
+                    : Refused.invalidRequest(
+                            "Unexpected broker id, expected "
+                                    + broker.nodeId()
+                                    + ", but received "
+                                    + resource);
+        } catch (NumberFormatException _) {
+            return Refused.invalidRequest("Node id must be an integer, but it is: " + resource);
+        }
+    }
+
+    private static boolean isForLists(ConfigChange change) {
+        return change.operation() == ConfigChange.Operation.APPEND
+                || change.operation() == ConfigChange.Operation.SUBTRACT;
+    }
+
+    private static boolean isList(Scope scope, String name) {
+        Setting<?> setting = Settings.find(scope, name);
+        return setting != null && setting.type() == SettingType.LIST;
+    }
+
+    private static @Nullable String apply(
+            Scope scope, @Nullable String before, ConfigChange change) {
+        String value = String.valueOf(change.value());
+        return switch (change.operation()) {
+            case SET -> value;
+            case DELETE -> null;
+            case APPEND -> ListEdit.append(list(scope, before, change.name()), value);
+            case SUBTRACT -> ListEdit.subtract(list(scope, before, change.name()), value);
+        };
+    }
+
+    /// A list as it is, or by default is.
+    private static @Nullable String list(Scope scope, @Nullable String before, String name) {
+        Setting<?> setting = before == null ? Settings.find(scope, name) : null;
+        Object byDefault = setting == null ? null : setting.defaultValue();
+        return byDefault == null ? before : SettingType.render(byDefault);
+    }
+
+    private @Nullable Refused validateTopic(
+            Map<String, String> wanted, Map<String, String> changed, Map<String, String> existing) {
+        for (Map.Entry<String, String> entry : changed.entrySet()) {
+            Setting<?> setting = Settings.find(Scope.TOPIC, entry.getKey());
+            if (setting == null) {
+                return Refused.invalidConfig("Unknown topic config name: " + entry.getKey());
+            }
+            try {
+                setting.parse(entry.getValue());
+            } catch (InvalidSettingException e) {
+                return Refused.invalidConfig(e.line());
+            }
+        }
+        TopicConfig topic = TopicConfig.of(broker, wanted);
+        TopicConfig before = TopicConfig.of(broker, existing);
+        String conflict = conflict(topic);
+        if (conflict != null && (existing.isEmpty() || !conflict.equals(conflict(before)))) {
+            return Refused.invalidConfig(conflict);
+        }
+        return validateTiering(topic, before);
+    }
+
+    private static @Nullable String conflict(TopicConfig topic) {
+        long leastLagMs = topic.get(TopicSettings.MIN_COMPACTION_LAG_MS);
+        long mostLagMs = topic.get(TopicSettings.MAX_COMPACTION_LAG_MS);
+        return leastLagMs <= mostLagMs
+                ? null
+                : "conflict topic config setting min.compaction.lag.ms ("
+                        + leastLagMs
+                        + ") > max.compaction.lag.ms ("
+                        + mostLagMs
+                        + ")";
+    }
+
+    private static @Nullable Refused validateTiering(TopicConfig topic, TopicConfig before) {
+        boolean wasTiered = before.get(TopicSettings.REMOTE_STORAGE_ENABLE);
+        boolean isTiered = topic.get(TopicSettings.REMOTE_STORAGE_ENABLE);
+        if (isTiered && !wasTiered) {
+            return Refused.invalidConfig(
+                    "Tiered Storage functionality is disabled in the broker. Topic cannot be"
+                            + " configured with remote log storage.");
+        }
+        if (wasTiered && !isTiered && !topic.get(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE)) {
+            return Refused.invalidConfig(
+                    "It is invalid to disable remote storage without deleting remote data: set"
+                            + " remote.log.delete.on.disable=true too");
+        }
+        return null;
+    }
+
+    private @Nullable Refused validateBroker(
+            String resource,
+            Map<String, String> wanted,
+            Map<String, String> changed,
+            Map<String, String> existing) {
+        boolean forOneBroker = !resource.isEmpty();
+        DynamicVariables variables;
+        try {
+            variables = resolve(forOneBroker, wanted, changed);
+            DynamicRules.check(changed, forOneBroker, variables);
+        } catch (InvalidSettingException e) {
+            return Refused.invalidRequest(e.line());
+        }
+        try {
+            BrokerConfig now =
+                    broker.withDynamic(
+                            forOneBroker ? broker.clusterDefaults() : existing,
+                            forOneBroker ? existing : broker.ownOverrides(),
+                            broker.variables(),
+                            new ArrayList<>());
+            Map<String, String> forAll = now.clusterDefaults();
+            Map<String, String> forThis = now.ownOverrides();
+            BrokerConfig after =
+                    forOneBroker
+                            ? broker.checkedWith(
+                                    forAll, changed(forThis, wanted, changed), variables)
+                            : broker.checkedWith(
+                                    changed(forAll, wanted, changed), forThis, variables);
+            Protection.check(after);
+            RunningChecks.check(broker, after);
+            broker.judge(after);
+            return null;
+        } catch (InvalidSettingException e) {
+            return Refused.invalidRequest(variables.redact(e.line(), broker.variables()));
+        }
+    }
+
+    /// Resolves the variables that the broker would have after a change.
+    ///
+    /// @throws InvalidSettingException if a provider fails because of the change. A provider that
+    ///   is merely unavailable does not block changes of other settings.
+    private DynamicVariables resolve(
+            boolean forOneBroker, Map<String, String> wanted, Map<String, String> changed) {
+        boolean changesProviders =
+                changed.keySet().stream().anyMatch(DynamicVariables::definesProviders);
+        return broker.variables()
+                .resolve(
+                        broker.fileValues(),
+                        forOneBroker ? broker.clusterDefaults() : wanted,
+                        forOneBroker ? wanted : broker.ownOverrides(),
+                        (name, reason) -> {
+                            if (changesProviders || changed.containsKey(name)) {
+                                throw new InvalidSettingException(
+                                        DynamicVariables.failure(name, reason));
+                            }
+                        });
+    }
+
+    /// What is used of the stored values, with a change made to it.
+    private static Map<String, String> changed(
+            Map<String, String> used, Map<String, String> wanted, Map<String, String> changed) {
+        Map<String, String> result = new TreeMap<>(used);
+        result.keySet().retainAll(wanted.keySet());
+        result.putAll(changed);
+        return result;
+    }
+}

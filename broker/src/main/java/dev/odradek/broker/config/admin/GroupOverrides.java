@@ -1,0 +1,189 @@
+package dev.odradek.broker.config.admin;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.StoredValue;
+import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Scope;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.GroupOverrideSettings;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.Settings;
+import dev.odradek.broker.config.table.ShareGroupSettings;
+import dev.odradek.broker.config.table.StreamsGroupSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a group may override, and how far. Source: Kafka GroupConfig.validate.
+final class GroupOverrides {
+    /// A setting of a group and the broker settings between which it has to be.
+    private record Bounded(
+            Setting<Integer> value,
+            @Nullable Setting<Integer> least,
+            Setting<Integer> most,
+            boolean onlyIfSet) {}
+
+    private static final List<Bounded> BOUNDED =
+            List.of(
+                    new Bounded(
+                            GroupOverrideSettings.CONSUMER_HEARTBEAT_INTERVAL_MS,
+                            GroupSettings.GROUP_CONSUMER_MIN_HEARTBEAT_INTERVAL_MS,
+                            GroupSettings.GROUP_CONSUMER_MAX_HEARTBEAT_INTERVAL_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.CONSUMER_SESSION_TIMEOUT_MS,
+                            GroupSettings.GROUP_CONSUMER_MIN_SESSION_TIMEOUT_MS,
+                            GroupSettings.GROUP_CONSUMER_MAX_SESSION_TIMEOUT_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.CONSUMER_ASSIGNMENT_INTERVAL_MS,
+                            GroupSettings.GROUP_CONSUMER_MIN_ASSIGNMENT_INTERVAL_MS,
+                            GroupSettings.GROUP_CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS,
+                            true),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_HEARTBEAT_INTERVAL_MS,
+                            ShareGroupSettings.GROUP_SHARE_MIN_HEARTBEAT_INTERVAL_MS,
+                            ShareGroupSettings.GROUP_SHARE_MAX_HEARTBEAT_INTERVAL_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_SESSION_TIMEOUT_MS,
+                            ShareGroupSettings.GROUP_SHARE_MIN_SESSION_TIMEOUT_MS,
+                            ShareGroupSettings.GROUP_SHARE_MAX_SESSION_TIMEOUT_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_RECORD_LOCK_DURATION_MS,
+                            ShareGroupSettings.GROUP_SHARE_MIN_RECORD_LOCK_DURATION_MS,
+                            ShareGroupSettings.GROUP_SHARE_MAX_RECORD_LOCK_DURATION_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_DELIVERY_COUNT_LIMIT,
+                            ShareGroupSettings.GROUP_SHARE_MIN_DELIVERY_COUNT_LIMIT,
+                            ShareGroupSettings.GROUP_SHARE_MAX_DELIVERY_COUNT_LIMIT,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_PARTITION_MAX_RECORD_LOCKS,
+                            ShareGroupSettings.GROUP_SHARE_MIN_PARTITION_MAX_RECORD_LOCKS,
+                            ShareGroupSettings.GROUP_SHARE_MAX_PARTITION_MAX_RECORD_LOCKS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.SHARE_ASSIGNMENT_INTERVAL_MS,
+                            ShareGroupSettings.GROUP_SHARE_MIN_ASSIGNMENT_INTERVAL_MS,
+                            ShareGroupSettings.GROUP_SHARE_MAX_ASSIGNMENT_INTERVAL_MS,
+                            true),
+                    new Bounded(
+                            GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MIN_HEARTBEAT_INTERVAL_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MAX_HEARTBEAT_INTERVAL_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MIN_SESSION_TIMEOUT_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MAX_SESSION_TIMEOUT_MS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.STREAMS_NUM_STANDBY_REPLICAS,
+                            null,
+                            StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS,
+                            false),
+                    new Bounded(
+                            GroupOverrideSettings.STREAMS_ASSIGNMENT_INTERVAL_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MIN_ASSIGNMENT_INTERVAL_MS,
+                            StreamsGroupSettings.GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS,
+                            true));
+
+    private GroupOverrides() {}
+
+    /// @param wanted all values that the group is to have
+    /// @param changed those of them that it does not have yet
+    /// @param existing all that it has
+    /// @return null when the group may have them
+    static @Nullable Refused check(
+            BrokerConfig broker,
+            Map<String, String> wanted,
+            Map<String, String> changed,
+            Map<String, String> existing) {
+        try {
+            for (Map.Entry<String, String> entry : changed.entrySet()) {
+                Setting<?> setting = Settings.find(Scope.GROUP, entry.getKey());
+                if (setting == null) {
+                    return Refused.invalidConfig("Unknown group config name: " + entry.getKey());
+                }
+                setting.parse(entry.getValue());
+            }
+        } catch (InvalidSettingException e) {
+            return Refused.invalidConfig(e.line());
+        }
+        List<String> before = conflicts(broker, existing);
+        for (String line : conflicts(broker, wanted)) {
+            // Each names the settings that it is about.
+            if (!before.contains(line) || changed.keySet().stream().anyMatch(line::contains)) {
+                return Refused.invalidConfig(line);
+            }
+        }
+        return null;
+    }
+
+    /// A line for people about each rule between the values of a group that is broken.
+    private static List<String> conflicts(BrokerConfig broker, Map<String, String> values) {
+        List<String> lines = new ArrayList<>();
+        for (Bounded bounded : BOUNDED) {
+            if (!bounded.onlyIfSet() || values.containsKey(bounded.value().name())) {
+                within(broker, values, bounded, lines);
+            }
+        }
+        longer(
+                broker,
+                values,
+                GroupOverrideSettings.CONSUMER_SESSION_TIMEOUT_MS,
+                GroupOverrideSettings.CONSUMER_HEARTBEAT_INTERVAL_MS,
+                lines);
+        longer(
+                broker,
+                values,
+                GroupOverrideSettings.SHARE_SESSION_TIMEOUT_MS,
+                GroupOverrideSettings.SHARE_HEARTBEAT_INTERVAL_MS,
+                lines);
+        longer(
+                broker,
+                values,
+                GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
+                GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
+                lines);
+        return lines;
+    }
+
+    /// The value a group has: its own, else the broker's.
+    static int value(BrokerConfig broker, Map<String, String> overrides, Setting<Integer> setting) {
+        String text = overrides.get(setting.name());
+        if (text != null && StoredValue.of(setting, text).value() instanceof Integer own) {
+            return own;
+        }
+        Setting<?> stand = Settings.find(Scope.BROKER, setting.synonyms().getFirst().name());
+        Object inherited = stand == null ? null : broker.get(stand);
+        return inherited instanceof Integer number ? number : setting.defaultValue();
+    }
+
+    private static void within(
+            BrokerConfig broker, Map<String, String> values, Bounded bounded, List<String> lines) {
+        int value = value(broker, values, bounded.value());
+        if (bounded.least() != null && value < broker.get(bounded.least())) {
+            lines.add(bounded.value() + " must be greater than or equal to " + bounded.least());
+        }
+        if (value > broker.get(bounded.most())) {
+            lines.add(bounded.value() + " must be less than or equal to " + bounded.most());
+        }
+    }
+
+    private static void longer(
+            BrokerConfig broker,
+            Map<String, String> values,
+            Setting<Integer> session,
+            Setting<Integer> heartbeat,
+            List<String> lines) {
+        if (value(broker, values, session) <= value(broker, values, heartbeat)) {
+            lines.add(session + " must be greater than " + heartbeat);
+        }
+    }
+}

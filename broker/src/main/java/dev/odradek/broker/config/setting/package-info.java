@@ -1,0 +1,6 @@
+/// What a setting is: its name, type, default, bounds, unit and update mode. `config.table`
+/// declares the settings with these types.
+@NullMarked
+package dev.odradek.broker.config.setting;
+
+import org.jspecify.annotations.NullMarked;

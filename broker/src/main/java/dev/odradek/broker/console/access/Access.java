@@ -1,0 +1,111 @@
+package dev.odradek.broker.console.access;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.net.http.HttpPages.Request;
+import dev.odradek.broker.security.acl.Authorization;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The access rules of the HTTP port. Metrics are for clients that may describe the cluster through
+/// the Kafka protocol, with the same credentials.
+///
+/// @param requiresTls whether HTTPS is configured, so that plain HTTP serves health checks only
+/// @param hasAnonymousConsole whether a browser on this machine needs no login
+public record Access(
+        HttpAuthenticator authenticator,
+        Authorization authorization,
+        boolean requiresTls,
+        BooleanSupplier hasAnonymousConsole) {
+    private static final String BASIC = "basic ";
+
+    /// Outcome of a request for metrics.
+    public enum Verdict {
+        ALLOWED,
+        /// The request needs credentials and has none.
+        NAMELESS,
+        /// The credentials were rejected.
+        UNKNOWN,
+        /// The user lacks the permission.
+        FORBIDDEN
+    }
+
+    /// The same rules, with another queue as the owner of the connections.
+    public Access on(TaskQueue owner) {
+        return new Access(authenticator.on(owner), authorization, requiresTls, hasAnonymousConsole);
+    }
+
+    /// Whether the request may use the console without a login: it must come straight from this
+    /// machine. Through a local proxy every client would appear to.
+    public boolean allowsAnonymousConsole(Request request) {
+        String host = request.header("host");
+        return hasAnonymousConsole.getAsBoolean()
+                && request.peer().isLoopbackAddress()
+                && !authenticator.proxies().isForwarded(request)
+                && host != null
+                && Hosts.isLoopback(host)
+                && isAbsentOrLocal(request.header("origin"))
+                && isAbsentOrLocal(request.header("referer"));
+    }
+
+    private static boolean isAbsentOrLocal(@Nullable String url) {
+        return url == null || Hosts.isLoopback(Hosts.authority(url));
+    }
+
+    /// Decides on a request for metrics. Takes milliseconds, or as long as a plug-in does.
+    ///
+    /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException if the authorizer fails
+    public Verdict check(Request request) {
+        if (!authorization.isEnabled() && authenticator.anonymous(request) != null) {
+            return Verdict.ALLOWED;
+        }
+        String header = request.header("authorization");
+        ConnectionState client =
+                header == null ? authenticator.byCertificate(request) : byBasic(request, header);
+        if (client != null) {
+            return mayDescribeCluster(client) ? Verdict.ALLOWED : Verdict.FORBIDDEN;
+        }
+        if (header != null) {
+            return Verdict.UNKNOWN;
+        }
+        ConnectionState anonymous =
+                authorization.isEnabled() ? authenticator.anonymous(request) : null;
+        return anonymous != null && mayDescribeCluster(anonymous)
+                ? Verdict.ALLOWED
+                : Verdict.NAMELESS;
+    }
+
+    private boolean mayDescribeCluster(ConnectionState client) {
+        return authorization.allowsDescribeCluster(new RequestContext((short) 0, 0, "", 0, client));
+    }
+
+    private @Nullable ConnectionState byBasic(Request request, String header) {
+        String credentials = decodeBasic(header);
+        int colon = credentials.indexOf(':');
+        if (colon <= 0) {
+            authenticator.failed(request, "the Authorization header is not valid HTTP Basic");
+            return null;
+        }
+        Identity identity =
+                authenticator.byPassword(
+                        request, credentials.substring(0, colon), credentials.substring(colon + 1));
+        return identity == null ? null : identity.connection();
+    }
+
+    /// Returns `user:password`; empty if the header is malformed or has another scheme.
+    private static String decodeBasic(String header) {
+        if (!header.toLowerCase(Locale.ROOT).startsWith(BASIC)) {
+            return "";
+        }
+        try {
+            byte[] decoded = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
+            return new String(decoded, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.odradek.broker.console.access;
+
+import java.net.InetAddress;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Parses the `host[:port]` values of HTTP headers. Names are never resolved.
+public final class Hosts {
+    private Hosts() {}
+
+    /// The host in lower case, without the port and without the brackets of IPv6.
+    public static String name(String authority) {
+        boolean hasBrackets = authority.startsWith("[");
+        int end = authority.indexOf(hasBrackets ? ']' : ':');
+        String name = end < 0 ? authority : authority.substring(hasBrackets ? 1 : 0, end);
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /// The `host[:port]` of a URL or an origin; empty if it has none.
+    public static String authority(String url) {
+        int scheme = url.indexOf("://");
+        return scheme < 0 ? "" : url.substring(scheme + "://".length()).split("/", 2)[0];
+    }
+
+    /// Parses an IP address with an optional port; null for anything else.
+    public static @Nullable InetAddress address(String authority) {
+        boolean isBareIpv6 =
+                !authority.startsWith("[") && authority.indexOf(':') != authority.lastIndexOf(':');
+        try {
+            return InetAddress.ofLiteral(isBareIpv6 ? authority : name(authority));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    /// Whether it is `localhost` or a loopback address.
+    static boolean isLoopback(String authority) {
+        InetAddress address = address(authority);
+        return address == null ? name(authority).equals("localhost") : address.isLoopbackAddress();
+    }
+}

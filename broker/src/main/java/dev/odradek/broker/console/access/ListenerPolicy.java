@@ -1,0 +1,40 @@
+package dev.odradek.broker.console.access;
+
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.security.sasl.PasswordLogin;
+import dev.odradek.wire.Principal;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The requirements of one Kafka listener, which an HTTP request has to meet to be treated as a
+/// client of that listener.
+///
+/// @param encryption as of now: `ssl.client.auth` can change at run time
+/// @param sharesTls whether the HTTP port uses this listener's TLS settings, so that a completed
+///   handshake has passed its checks
+/// @param passwords its PLAIN and SCRAM mechanisms
+/// @param naming finds the principal of a client that does not use SASL, or null to reject the
+///   client; may block. Null on a SASL listener
+public record ListenerPolicy(
+        String name,
+        Supplier<Encryption> encryption,
+        boolean sharesTls,
+        List<PasswordLogin> passwords,
+        @Nullable Function<ConnectionState, @Nullable Principal> naming) {
+
+    /// TLS requirements, from the weakest to the strongest.
+    public enum Encryption {
+        NONE,
+        TLS,
+        /// A custom SSL engine factory, which may check anything about a client.
+        CUSTOM_TLS,
+        CLIENT_CERTIFICATE
+    }
+
+    /// Whether clients need no credentials.
+    public boolean allowsAnonymous() {
+        return naming != null && encryption.get() != Encryption.CLIENT_CERTIFICATE;
+    }
+}

@@ -1,0 +1,164 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.metadata.AclEntry;
+import dev.odradek.metadata.AclEntry.PatternType;
+import dev.odradek.metadata.AclEntry.PermissionType;
+import dev.odradek.metadata.AclOperation;
+import dev.odradek.metadata.ResourceType;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateAclsRequest;
+import dev.odradek.wire.message.CreateAclsRequest.AclCreation;
+import dev.odradek.wire.message.DeleteAclsRequest;
+import dev.odradek.wire.message.DeleteAclsRequest.DeleteAclsFilter;
+import dev.odradek.wire.message.DescribeAclsRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/// The access control list, in the words of `kafka-acls.sh`.
+public record AclsApi(NodeRequests requests) {
+    private static final Comparator<AclEntry> ORDER =
+            Comparator.comparing(AclEntry::principal)
+                    .thenComparing(AclEntry::resourceType)
+                    .thenComparing(AclEntry::resourceName)
+                    .thenComparing(AclEntry::patternType)
+                    .thenComparing(AclEntry::operation)
+                    .thenComparing(AclEntry::permissionType)
+                    .thenComparing(AclEntry::host);
+
+    public List<Operation> operations() {
+        return List.of(
+                get("acls", this::list, to(DESCRIBE, CLUSTER)),
+                post("acls/create", this::create, to(ALTER, CLUSTER)),
+                post("acls/delete", this::delete, to(ALTER, CLUSTER)));
+    }
+
+    private JsonObject list(Visitor visitor, Input input) {
+        Listing listing = Listing.of(input);
+        var response =
+                requests.ask(
+                        visitor,
+                        Apis.DESCRIBE_ACLS,
+                        new DescribeAclsRequest()
+                                .resourceTypeFilter(ResourceType.ANY.code())
+                                .resourceNameFilter(null)
+                                .patternTypeFilter(PatternType.ANY.code())
+                                .principalFilter(null)
+                                .hostFilter(null)
+                                .operation(AclOperation.ANY.code())
+                                .permissionType(PermissionType.ANY.code()));
+        Refusal.check(response.errorCode(), response.errorMessage());
+        var found = new ArrayList<AclEntry>();
+        for (var resource : response.resources()) {
+            for (var acl : resource.acls()) {
+                if (listing.isFound(resource.resourceName()) || listing.isFound(acl.principal())) {
+                    found.add(
+                            new AclEntry(
+                                    resource.resourceType(),
+                                    resource.resourceName(),
+                                    resource.patternType(),
+                                    acl.principal(),
+                                    acl.host(),
+                                    acl.operation(),
+                                    acl.permissionType()));
+                }
+            }
+        }
+        found.sort(ORDER);
+        return listing.byNumber(found, AclsApi::item);
+    }
+
+    private static JsonObject item(AclEntry entry) {
+        return new JsonObject()
+                .with("principal", entry.principal())
+                .with("host", entry.host())
+                .with("operation", AclOperation.of(entry.operation()).name())
+                .with("permission", PermissionType.of(entry.permissionType()).name())
+                .with("resourceType", ResourceType.of(entry.resourceType()).name())
+                .with("pattern", PatternType.of(entry.patternType()).name())
+                .with("name", entry.resourceName());
+    }
+
+    private static AclEntry entry(Input input) {
+        return new AclEntry(
+                choice(input, "resourceType", ResourceType.class, ResourceType.TOPIC).code(),
+                input.text("name"),
+                choice(input, "pattern", PatternType.class, PatternType.LITERAL).code(),
+                input.text("principal"),
+                input.has("host") ? input.text("host") : AclEntry.WILDCARD,
+                choice(input, "operation", AclOperation.class, AclOperation.ALL).code(),
+                choice(input, "permission", PermissionType.class, PermissionType.DENY).code());
+    }
+
+    /// @param first of those that stand for one thing; what comes before stands for several
+    private static <E extends Enum<E>> E choice(Input input, String name, Class<E> type, E first) {
+        String word = input.text(name).toUpperCase(Locale.ROOT);
+        var words = new ArrayList<String>();
+        for (E each : type.getEnumConstants()) {
+            if (each.compareTo(first) >= 0) {
+                if (each.name().equals(word)) {
+                    return each;
+                }
+                words.add(each.name());
+            }
+        }
+        throw Refusal.bad(name + " has to be one of " + String.join(", ", words));
+    }
+
+    private JsonObject create(Visitor visitor, Input input) {
+        AclEntry entry = entry(input);
+        var request = new CreateAclsRequest();
+        request.creations()
+                .add(
+                        new AclCreation()
+                                .resourceType(entry.resourceType())
+                                .resourceName(entry.resourceName())
+                                .resourcePatternType(entry.patternType())
+                                .principal(entry.principal())
+                                .host(entry.host())
+                                .operation(entry.operation())
+                                .permissionType(entry.permissionType()));
+        var result = requests.ask(visitor, Apis.CREATE_ACLS, request).results().getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        return item(entry);
+    }
+
+    private JsonObject delete(Visitor visitor, Input input) {
+        AclEntry entry = entry(input);
+        var request = new DeleteAclsRequest();
+        request.filters()
+                .add(
+                        new DeleteAclsFilter()
+                                .resourceTypeFilter(entry.resourceType())
+                                .resourceNameFilter(entry.resourceName())
+                                .patternTypeFilter(entry.patternType())
+                                .principalFilter(entry.principal())
+                                .hostFilter(entry.host())
+                                .operation(entry.operation())
+                                .permissionType(entry.permissionType()));
+        var result = requests.ask(visitor, Apis.DELETE_ACLS, request).filterResults().getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        for (var deleted : result.matchingAcls()) {
+            Refusal.check(deleted.errorCode(), deleted.errorMessage());
+        }
+        if (result.matchingAcls().isEmpty()) {
+            throw Refusal.of(ErrorCode.RESOURCE_NOT_FOUND, "There is no such entry any more");
+        }
+        return item(entry);
+    }
+}

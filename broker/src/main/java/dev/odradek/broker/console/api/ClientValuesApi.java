@@ -1,0 +1,56 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.telemetry.ClientMetric;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// What clients have pushed to this broker last, for those who may read it at `/metrics`.
+public record ClientValuesApi(ConsoleNode node, Rights rights) {
+    private static final Comparator<ClientMetric> ORDER =
+            Comparator.comparing((ClientMetric each) -> each.client().clientId())
+                    .thenComparing(each -> each.client().instanceId())
+                    .thenComparing(ClientMetric::name)
+                    .thenComparing(each -> each.attributes().toString());
+
+    public List<Operation> operations() {
+        return List.of(get("client-metrics/values", this::list, to(DESCRIBE, CLUSTER)));
+    }
+
+    private JsonObject list(Visitor visitor, Input input) {
+        rights.requireOnCluster(visitor, DESCRIBE);
+        Listing listing = Listing.of(input);
+        var found = new ArrayList<ClientMetric>();
+        node.clientMetrics()
+                .forEach(each -> {
+                    if (listing.isFound(each.name()) || listing.isFound(each.client().clientId())) {
+                        found.add(each);
+                    }
+                });
+        found.sort(ORDER);
+        return listing.byNumber(found, ClientValuesApi::item);
+    }
+
+    private static JsonObject item(ClientMetric metric) {
+        return new JsonObject()
+                .with("clientId", metric.client().clientId())
+                .with("instanceId", metric.client().instanceId().toString())
+                .with("host", metric.client().address())
+                .with("name", metric.name())
+                .with("attributes", metric.attributes())
+                .with("counter", metric.isCounter())
+                // An average of nothing is NaN, which JSON does not have.
+                .with("value", Double.isFinite(metric.value()) ? (Double) metric.value() : null);
+    }
+}

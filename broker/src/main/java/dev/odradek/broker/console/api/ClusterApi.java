@@ -1,0 +1,179 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.FromTopics;
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.ReplicaSizes;
+import dev.odradek.broker.console.cluster.ReplicaSizes.Replica;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicsImage;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.message.AlterPartitionReassignmentsRequest;
+import dev.odradek.wire.message.AlterPartitionReassignmentsRequest.ReassignablePartition;
+import dev.odradek.wire.message.AlterPartitionReassignmentsRequest.ReassignableTopic;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeQuorumRequest;
+import dev.odradek.wire.message.DescribeQuorumResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Replicas that move from broker to broker, and the quorum of the controllers.
+public final class ClusterApi {
+    private static final int TIMEOUT_MS = 10_000;
+
+    private final ConsoleNode node;
+    private final Rights rights;
+    private final NodeRequests requests;
+    private final FromTopics<List<Move>> moving = new FromTopics<>(ClusterApi::moving);
+
+    private record Move(String topic, int partition, PartitionRegistration registration) {
+        Replica on(int broker) {
+            return new Replica(broker, topic, partition);
+        }
+    }
+
+    public ClusterApi(ConsoleNode node, Rights rights, NodeRequests requests) {
+        this.node = node;
+        this.rights = rights;
+        this.requests = requests;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                get("moves", this::moves, to(DESCRIBE, CLUSTER)),
+                post("moves/start", this::start, to(ALTER, CLUSTER)),
+                post("moves/cancel", this::cancel, to(ALTER, CLUSTER)),
+                get("quorum", this::quorum, to(DESCRIBE, CLUSTER)));
+    }
+
+    private JsonObject moves(Visitor visitor, Input input) {
+        rights.requireOnCluster(visitor, DESCRIBE);
+        Listing listing = Listing.of(input);
+        List<Move> found =
+                moving.of(node.image().get().topics()).stream()
+                        .filter(move -> listing.isFound(move.topic()))
+                        .toList();
+        var replicas = new ArrayList<Replica>();
+        for (Move move : listing.shownByNumber(found)) {
+            move.registration().replicas().forEach(broker -> replicas.add(move.on(broker)));
+        }
+        ReplicaSizes sizes = ReplicaSizes.ask(requests, node.clock(), visitor, replicas);
+        return listing.byNumber(found, move -> item(move, sizes));
+    }
+
+    /// `size` is in bytes at the leader, `copied` at each broker that comes.
+    private static JsonObject item(Move move, ReplicaSizes sizes) {
+        PartitionRegistration registration = move.registration();
+        var copied = new JsonObject();
+        for (int broker : registration.addingReplicas()) {
+            copied.put(Integer.toString(broker), sizes.bytes(move.on(broker)));
+        }
+        return new JsonObject()
+                .with("topic", move.topic())
+                .with("partition", move.partition())
+                .with("replicas", registration.replicas())
+                .with("isr", registration.isr())
+                .with("adding", registration.addingReplicas())
+                .with("removing", registration.removingReplicas())
+                .with("size", sizes.bytes(move.on(registration.leader())))
+                .with("copied", copied);
+    }
+
+    private static List<Move> moving(TopicsImage topics) {
+        var found = new ArrayList<Move>();
+        for (TopicImage topic : topics.byName().values()) {
+            topic.partitions()
+                    .forEach((partition, registration) -> {
+                        if (registration.isReassigning()) {
+                            found.add(new Move(topic.name(), partition, registration));
+                        }
+                    });
+        }
+        return found;
+    }
+
+    private JsonObject start(Visitor visitor, Input input) {
+        List<Integer> replicas = input.numbers("replicas");
+        if (replicas.isEmpty()) {
+            throw Refusal.bad("replicas has to name the brokers that are to have the partition");
+        }
+        return move(visitor, input, replicas);
+    }
+
+    private JsonObject cancel(Visitor visitor, Input input) {
+        return move(visitor, input, null);
+    }
+
+    private JsonObject move(Visitor visitor, Input input, @Nullable List<Integer> replicas) {
+        var topic = new ReassignableTopic().name(input.text("topic"));
+        int partition = (int) input.number("partition", 0, Integer.MAX_VALUE);
+        topic.partitions()
+                .add(new ReassignablePartition().partitionIndex(partition).replicas(replicas));
+        var request = new AlterPartitionReassignmentsRequest().timeoutMs(TIMEOUT_MS);
+        request.topics().add(topic);
+        var response = requests.ask(visitor, Apis.ALTER_PARTITION_REASSIGNMENTS, request);
+        Refusal.check(response.errorCode(), response.errorMessage());
+        var result = response.responses().getFirst().partitions().getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        return new JsonObject().with("topic", topic.name()).with("partition", partition);
+    }
+
+    private JsonObject quorum(Visitor visitor, Input input) {
+        var topic =
+                new DescribeQuorumRequest.TopicData().topicName(InternalTopics.CLUSTER_METADATA);
+        topic.partitions().add(new DescribeQuorumRequest.PartitionData());
+        var request = new DescribeQuorumRequest();
+        request.topics().add(topic);
+        var response = requests.ask(visitor, Apis.DESCRIBE_QUORUM, request);
+        Refusal.check(response.errorCode(), response.errorMessage());
+        var quorum = response.topics().getFirst().partitions().getFirst();
+        Refusal.check(quorum.errorCode(), quorum.errorMessage());
+        long end =
+                quorum.currentVoters().stream()
+                        .filter(voter -> voter.replicaId() == quorum.leaderId())
+                        .mapToLong(DescribeQuorumResponse.ReplicaState::logEndOffset)
+                        .findFirst()
+                        .orElse(quorum.highWatermark());
+        return new JsonObject()
+                .with("leaderId", quorum.leaderId())
+                .with("epoch", quorum.leaderEpoch())
+                .with("highWatermark", quorum.highWatermark())
+                .with("voters", replicas(quorum.currentVoters(), end))
+                .with("observers", replicas(quorum.observers(), end));
+    }
+
+    private static List<JsonObject> replicas(
+            List<DescribeQuorumResponse.ReplicaState> replicas, long end) {
+        return replicas.stream()
+                .map(each ->
+                        new JsonObject()
+                                .with("id", each.replicaId())
+                                .with("logEndOffset", known(each.logEndOffset()))
+                                .with(
+                                        "lag",
+                                        each.logEndOffset() < 0
+                                                ? null
+                                                : Math.max(0, end - each.logEndOffset()))
+                                .with("lastCaughtUp", known(each.lastCaughtUpTimestamp())))
+                .toList();
+    }
+
+    private static @Nullable Long known(long value) {
+        return value < 0 ? null : (Long) value;
+    }
+}

@@ -1,0 +1,233 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+import static dev.odradek.metadata.ResourceType.GROUP;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.config.admin.ConfigChange;
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ConfigResource.Type;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeConfigsRequest;
+import dev.odradek.wire.message.DescribeConfigsRequest.DescribeConfigsResource;
+import dev.odradek.wire.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/// Settings of topics, brokers, groups and clients' metrics, with their sources and documentation.
+public final class ConfigsApi {
+    private static final Map<String, Type> TYPES =
+            Map.of(
+                    "topic", Type.TOPIC,
+                    "broker", Type.BROKER,
+                    "group", Type.GROUP,
+                    "client-metrics", Type.CLIENT_METRICS);
+
+    /// By Kafka's numbers for them. Source: DescribeConfigsResponse.ConfigSource.
+    private static final List<String> SOURCES =
+            List.of(
+                    "unknown",
+                    "topic",
+                    "broker",
+                    "all brokers",
+                    "properties file",
+                    "default",
+                    "broker logger",
+                    "client metrics",
+                    "group");
+
+    private static final int DEFAULT_SOURCE = 5;
+
+    /// By Kafka's numbers for them. Source: DescribeConfigsResponse.ConfigType.
+    private static final List<String> VALUE_TYPES =
+            List.of(
+                    "unknown",
+                    "boolean",
+                    "string",
+                    "int",
+                    "short",
+                    "long",
+                    "double",
+                    "list",
+                    "class",
+                    "password");
+
+    private final Rights rights;
+    private final Topics topics;
+    private final ConsoleNode node;
+    private final NodeRequests requests;
+
+    public ConfigsApi(ConsoleNode node, Rights rights, Topics topics, NodeRequests requests) {
+        this.node = node;
+        this.rights = rights;
+        this.topics = topics;
+        this.requests = requests;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                get("configs", this::show, to(DESCRIBE, TOPIC), to(DESCRIBE_CONFIGS, TOPIC)),
+                post("configs/alter", this::alter, to(DESCRIBE, TOPIC), to(ALTER_CONFIGS, TOPIC)),
+                get("client-metrics", this::subscriptions, to(DESCRIBE_CONFIGS, CLUSTER)));
+    }
+
+    private ConfigResource resource(Visitor visitor, Input input) {
+        Type type = TYPES.get(input.text("type"));
+        if (type == null) {
+            throw Refusal.bad("type has to be topic, broker, group or client-metrics");
+        }
+        String given = input.textOrNull("name");
+        // Of brokers no name stands for the defaults of all.
+        String name = type == Type.BROKER && given == null ? "" : given;
+        if (name == null || (name.isEmpty() && type != Type.BROKER)) {
+            throw Refusal.bad("name is missing");
+        }
+        switch (type) {
+            case TOPIC -> {
+                var _ = topics.find(visitor, name);
+            }
+            case GROUP -> {
+                if (!rights.may(visitor, DESCRIBE, GROUP, name)) {
+                    throw Refusal.noGroup(name);
+                }
+            }
+            default -> {
+                // The cluster is no secret.
+            }
+        }
+        return new ConfigResource(type, name);
+    }
+
+    /// The broker that knows: of the settings in its properties file nobody else does.
+    private int broker(ConfigResource resource) {
+        if (resource.type() != Type.BROKER || resource.name().isEmpty()) {
+            return node.nodeId();
+        }
+        try {
+            int id = Integer.parseInt(resource.name());
+            if (node.image().get().broker(id) != null) {
+                return id;
+            }
+        } catch (NumberFormatException _) {
+            // Said below.
+        }
+        throw Refusal.bad("There is no broker " + resource.name());
+    }
+
+    private JsonObject show(Visitor visitor, Input input) {
+        return new JsonObject().with("items", describe(visitor, resource(visitor, input)));
+    }
+
+    private List<JsonObject> describe(Visitor visitor, ConfigResource resource) {
+        var request = new DescribeConfigsRequest().includeDocumentation(true);
+        request.resources()
+                .add(
+                        new DescribeConfigsResource()
+                                .resourceType(resource.type().code())
+                                .resourceName(resource.name())
+                                .configurationKeys(null));
+        var result =
+                requests.askAt(broker(resource), visitor, Apis.DESCRIBE_CONFIGS, request)
+                        .results()
+                        .getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        return result.configs().stream()
+                .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))
+                .map(ConfigsApi::item)
+                .toList();
+    }
+
+    private static JsonObject item(DescribeConfigsResourceResult config) {
+        return new JsonObject()
+                .with("name", config.name())
+                .with("value", config.isSensitive() ? null : config.value())
+                .with("default", config.configSource() == DEFAULT_SOURCE)
+                .with("source", word(SOURCES, config.configSource()))
+                .with("readOnly", config.readOnly())
+                .with("sensitive", config.isSensitive())
+                .with("type", word(VALUE_TYPES, config.configType()))
+                .with("documentation", config.documentation());
+    }
+
+    private static String word(List<String> words, int number) {
+        return words.get(number >= 0 && number < words.size() ? number : 0);
+    }
+
+    private JsonObject alter(Visitor visitor, Input input) {
+        ConfigResource resource = resource(visitor, input);
+        int broker = broker(resource);
+        if (broker != node.nodeId()) {
+            // The other broker passes it on in the name of this one.
+            rights.requireOnCluster(visitor, ALTER_CONFIGS);
+        }
+        var changed =
+                new AlterConfigsResource()
+                        .resourceType(resource.type().code())
+                        .resourceName(resource.name());
+        input.settings("set")
+                .forEach((name, value) ->
+                        changed.configs()
+                                .add(change(name, ConfigChange.Operation.SET).value(value)));
+        input.texts("delete")
+                .forEach(name ->
+                        changed.configs()
+                                .add(change(name, ConfigChange.Operation.DELETE).value(null)));
+        if (changed.configs().isEmpty()) {
+            throw Refusal.bad("Nothing is to change: name settings in set or delete");
+        }
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(changed);
+        var result =
+                requests.askAt(broker, visitor, Apis.INCREMENTAL_ALTER_CONFIGS, request)
+                        .responses()
+                        .getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        return new JsonObject();
+    }
+
+    private static AlterableConfig change(String name, ConfigChange.Operation operation) {
+        return new AlterableConfig().name(name).configOperation((byte) operation.ordinal());
+    }
+
+    /// What clients are asked to push.
+    private JsonObject subscriptions(Visitor visitor, Input input) {
+        rights.requireOnCluster(visitor, DESCRIBE_CONFIGS);
+        Listing listing = Listing.of(input);
+        var found = new ArrayList<Map.Entry<ConfigResource, ? extends Map<String, String>>>();
+        for (var each : node.image().get().configs().byResource().entrySet()) {
+            if (each.getKey().type() == Type.CLIENT_METRICS
+                    && listing.isFound(each.getKey().name())) {
+                found.add(each);
+            }
+        }
+        return listing.page(
+                found,
+                each -> each.getKey().name(),
+                each ->
+                        new JsonObject()
+                                .with("name", each.getKey().name())
+                                .with("metrics", each.getValue().get("metrics"))
+                                .with("intervalMs", each.getValue().get("interval.ms"))
+                                .with("match", each.getValue().get("match")));
+    }
+}

@@ -1,0 +1,244 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
+import static dev.odradek.metadata.AclOperation.DELETE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.ResourceType.GROUP;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.GroupLags;
+import dev.odradek.broker.console.cluster.GroupListing;
+import dev.odradek.broker.console.cluster.GroupListing.Item;
+import dev.odradek.broker.console.cluster.GroupMembers;
+import dev.odradek.broker.console.cluster.GroupOffsets;
+import dev.odradek.broker.console.cluster.Groups;
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.Offsets;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteGroupsRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Groups of all kinds: who is in them, how far they are behind, and where they go on.
+public final class GroupsApi {
+    private final Rights rights;
+    private final Topics topics;
+    private final Groups groups;
+    private final Offsets offsets;
+    private final GroupOffsets committed;
+    private final GroupLags lags;
+    private final NodeRequests requests;
+
+    public GroupsApi(
+            ConsoleNode node,
+            Rights rights,
+            Topics topics,
+            Groups groups,
+            Offsets offsets,
+            NodeRequests requests) {
+        this.rights = rights;
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+        this.committed = new GroupOffsets(requests, node.image());
+        this.lags = new GroupLags(node, committed, offsets);
+        this.requests = requests;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                get("groups", this::list, to(DESCRIBE, GROUP)),
+                get("group", this::show, to(DESCRIBE, GROUP)),
+                post(
+                        "groups/reset",
+                        this::reset,
+                        to(DESCRIBE, GROUP),
+                        to(READ, GROUP),
+                        to(DESCRIBE, TOPIC),
+                        to(READ, TOPIC)),
+                post("groups/delete", this::delete, to(DESCRIBE, GROUP), to(DELETE, GROUP)));
+    }
+
+    private JsonObject list(Visitor visitor, Input input) {
+        Listing listing = Listing.of(input);
+        GroupListing all = groups.list(visitor);
+        List<Item> found = all.items().stream().filter(each -> listing.isFound(each.id())).toList();
+        List<Item> shown = listing.shown(found, Item::id);
+        Map<String, Integer> members = new GroupMembers(requests, visitor).counts(shown);
+        Map<String, GroupLags.Lag> sums = lags.sums(visitor, shown);
+        return listing.page(
+                        found,
+                        Item::id,
+                        group -> {
+                            GroupLags.Lag lag = sums.get(group.id());
+                            return summary(group)
+                                    .with("protocol", group.protocol())
+                                    .with("members", members.get(group.id()))
+                                    .with("lagRecords", lag == null ? null : lag.records())
+                                    .with("lagMs", lag == null ? null : lag.ms());
+                        })
+                .with("missing", all.missing());
+    }
+
+    private static JsonObject summary(Item group) {
+        return new JsonObject()
+                .with("id", group.id())
+                .with("type", group.type())
+                .with("state", group.state())
+                .with("coordinator", group.coordinator());
+    }
+
+    private JsonObject show(Visitor visitor, Input input) {
+        Item group = groups.find(visitor, input.text("id"));
+        List<JsonObject> list =
+                lags.of(visitor, group).stream()
+                        .map(lag ->
+                                new JsonObject()
+                                        .with("topic", lag.partition().topic())
+                                        .with("partition", lag.partition().partition())
+                                        .with("committed", lag.committed())
+                                        .with("end", lag.end())
+                                        .with("lagRecords", lag.records())
+                                        .with("lagMs", lag.ms()))
+                        .toList();
+        return summary(group)
+                .with("members", new GroupMembers(requests, visitor).of(group))
+                .with("offsets", list)
+                .with(
+                        "may",
+                        new JsonObject()
+                                .with("reset", rights.may(visitor, READ, GROUP, group.id()))
+                                .with("delete", rights.may(visitor, DELETE, GROUP, group.id()))
+                                .with(
+                                        "seeConfigs",
+                                        rights.may(visitor, DESCRIBE_CONFIGS, GROUP, group.id()))
+                                .with(
+                                        "alterConfigs",
+                                        rights.may(visitor, ALTER_CONFIGS, GROUP, group.id())));
+    }
+
+    private JsonObject delete(Visitor visitor, Input input) {
+        Item group = groups.find(visitor, input.text("id"));
+        var request = new DeleteGroupsRequest();
+        request.groupsNames().add(group.id());
+        var result =
+                requests.askAt(group.coordinator(), visitor, Apis.DELETE_GROUPS, request)
+                        .results()
+                        .getFirst();
+        groups.changed(visitor);
+        Refusal.check(result.errorCode(), null);
+        return new JsonObject().with("id", group.id());
+    }
+
+    // Resets.
+
+    private JsonObject reset(Visitor visitor, Input input) {
+        Item group = groups.find(visitor, input.text("id"));
+        rights.require(visitor, READ, GROUP, group.id());
+        var places = new HashMap<TopicPartition, Long>();
+        committed
+                .of(visitor, group)
+                .forEach((partition, place) -> places.put(partition, place.offset()));
+        Input to = input.object("to");
+        var wanted = new TreeMap<String, Collection<Integer>>();
+        if (input.objects("topics").isEmpty()) {
+            places.keySet().forEach(each -> add(wanted, each.topic(), List.of(each.partition())));
+        }
+        for (Input topic : input.objects("topics")) {
+            TopicImage image = topics.find(visitor, topic.text("topic"));
+            add(
+                    wanted,
+                    image.name(),
+                    topic.has("partitions")
+                            ? topic.numbers("partitions")
+                            : image.partitions().keySet());
+        }
+        var changed = new ArrayList<JsonObject>();
+        var targets = new HashMap<TopicPartition, Long>();
+        wanted.forEach((name, partitions) -> {
+            rights.require(visitor, READ, TOPIC, name);
+            TopicImage topic = topics.find(visitor, name);
+            targets(visitor, topic, partitions, places, to)
+                    .forEach((number, target) -> {
+                        var partition = new TopicPartition(name, number);
+                        targets.put(partition, target);
+                        changed.add(
+                                new JsonObject()
+                                        .with("topic", name)
+                                        .with("partition", number)
+                                        .with("from", places.get(partition))
+                                        .with("to", target));
+                    });
+        });
+        if (!input.flag("preview") && !targets.isEmpty()) {
+            committed.set(visitor, group, targets);
+        }
+        return new JsonObject().with("offsets", changed);
+    }
+
+    private static void add(
+            Map<String, Collection<Integer>> wanted, String topic, Collection<Integer> partitions) {
+        wanted.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(partitions);
+    }
+
+    /// Where to go on, within what there is.
+    private SortedMap<Integer, Long> targets(
+            Visitor visitor,
+            TopicImage topic,
+            Collection<Integer> partitions,
+            Map<TopicPartition, Long> places,
+            Input to) {
+        Map<Integer, Long> starts = offsets.at(visitor, topic, partitions, OffsetForTime.EARLIEST);
+        Map<Integer, Long> ends = offsets.at(visitor, topic, partitions, OffsetForTime.LATEST);
+        Map<Integer, Long> byTime =
+                to.has("time")
+                        ? offsets.at(
+                                visitor, topic, partitions, to.number("time", 0, Long.MAX_VALUE))
+                        : Map.of();
+        var targets = new TreeMap<Integer, Long>();
+        for (int partition : partitions) {
+            long start = starts.getOrDefault(partition, 0L);
+            long end = ends.getOrDefault(partition, start);
+            long target;
+            if (to.flag("earliest")) {
+                target = start;
+            } else if (to.flag("latest")) {
+                target = end;
+            } else if (to.has("time")) {
+                target = byTime.getOrDefault(partition, end);
+            } else if (to.has("offset")) {
+                target = to.number("offset", 0, Long.MAX_VALUE);
+            } else if (to.has("shift")) {
+                Long from = places.get(new TopicPartition(topic.name(), partition));
+                long shift = to.number("shift", -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
+                target = (from == null ? start : from) + shift;
+            } else {
+                throw Refusal.bad("to needs one of earliest, latest, time, offset and shift");
+            }
+            targets.put(partition, Math.clamp(target, start, Math.max(start, end)));
+        }
+        return targets;
+    }
+}

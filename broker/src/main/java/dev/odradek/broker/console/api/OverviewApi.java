@@ -1,0 +1,222 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.getLater;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER;
+import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
+import static dev.odradek.metadata.AclOperation.CREATE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.console.cluster.Changes;
+import dev.odradek.broker.console.cluster.ClusterCounts.Counts;
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.Groups;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.partition.Traffic;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.node.LogDirectoryView;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Who the visitor is, and how the cluster is.
+public final class OverviewApi {
+    /// What was found out about the disks is good enough for so long at least, and for so many
+    /// times what it took: with 100,000 partitions that is a part of a second.
+    private static final long DISKS_KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final int DISKS_KEPT_TIMES = 100;
+
+    private final ConsoleNode node;
+    private final Rights rights;
+    private final Topics topics;
+    private final Groups groups;
+    private final Changes changes;
+    private final WorkerPool workers;
+
+    private record Disks(List<JsonObject> list, long untilNanos) {}
+
+    private volatile @Nullable Disks disks;
+
+    public OverviewApi(
+            ConsoleNode node,
+            Rights rights,
+            Topics topics,
+            Groups groups,
+            Changes changes,
+            WorkerPool workers) {
+        this.node = node;
+        this.rights = rights;
+        this.topics = topics;
+        this.groups = groups;
+        this.changes = changes;
+        this.workers = workers;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                get("me", this::me), getLater("overview", this::nextOverview, to(DESCRIBE, TOPIC)));
+    }
+
+    private JsonObject me(Visitor visitor, Input input) {
+        boolean describesCluster = rights.mayOnCluster(visitor, DESCRIBE);
+        boolean seesConfigs = rights.mayOnCluster(visitor, DESCRIBE_CONFIGS);
+        return new JsonObject()
+                .with("user", visitor.name())
+                .with("loginNeeded", false)
+                .with("clusterId", node.clusterId())
+                .with("nodeId", node.nodeId())
+                .with("version", node.version())
+                .with(
+                        "may",
+                        new JsonObject()
+                                .with(
+                                        "createTopics",
+                                        rights.maySome(visitor, CREATE, TOPIC)
+                                                || rights.mayOnCluster(visitor, CREATE))
+                                .with("alterCluster", rights.mayOnCluster(visitor, ALTER))
+                                .with("describeCluster", describesCluster)
+                                .with(
+                                        "seeAcls",
+                                        describesCluster && rights.authorization().isEnabled())
+                                .with("seeUsers", describesCluster)
+                                .with("seeMoves", describesCluster)
+                                .with("seeQuorum", describesCluster)
+                                .with("seeQuotas", seesConfigs)
+                                .with("seeConfigs", seesConfigs)
+                                .with("alterConfigs", rights.mayOnCluster(visitor, ALTER_CONFIGS)));
+    }
+
+    /// With `after`, which is `changes` of an earlier answer, it waits until there is news.
+    private CompletableFuture<JsonObject> nextOverview(Visitor visitor, Input input) {
+        return input.has("after")
+                ? changes.after(input.number("after", 0, Long.MAX_VALUE))
+                        .thenApplyAsync(_ -> overview(visitor), workers::execute)
+                : CompletableFuture.completedFuture(overview(visitor));
+    }
+
+    private JsonObject overview(Visitor visitor) {
+        // Before all that it stands for, so that no change is missed.
+        long version = changes.version();
+        ClusterImage image = node.image().get();
+        boolean seesAll = rights.mayOnCluster(visitor, DESCRIBE);
+        Counts counts = topics.counts(visitor, image, seesAll);
+        int controllerId = node.controllerId().getAsInt();
+        return new JsonObject()
+                .with("changes", version)
+                .with("controllerId", controllerId < 0 ? null : controllerId)
+                .with("nodes", nodes(image, counts))
+                .with("topics", counts.topics)
+                .with("partitions", counts.partitions)
+                .with("underReplicated", counts.underReplicated)
+                .with("offline", counts.offline)
+                .with("groups", groups.count(visitor))
+                .with("self", seesAll ? self() : null)
+                .with("disks", seesAll ? disks() : List.of());
+    }
+
+    private List<JsonObject> nodes(ClusterImage image, Counts counts) {
+        var ids = new TreeSet<>(image.brokers().keySet());
+        ids.addAll(image.controllers().keySet());
+        var nodes = new ArrayList<JsonObject>();
+        for (int id : ids) {
+            BrokerRegistration broker = image.broker(id);
+            var controller = image.controllers().get(id);
+            var roles = new ArrayList<String>();
+            Endpoint address = null;
+            if (broker != null) {
+                roles.add("broker");
+                address = address(broker);
+            }
+            if (controller != null) {
+                roles.add("controller");
+                if (address == null) {
+                    address = controller.endpoints().values().stream().findFirst().orElse(null);
+                }
+            }
+            nodes.add(
+                    new JsonObject()
+                            .with("id", id)
+                            .with("host", address == null ? null : address.host())
+                            .with("port", address == null ? null : address.port())
+                            .with("rack", broker == null ? null : broker.rack())
+                            .with("roles", roles)
+                            // Nobody tells brokers whether a controller lives.
+                            .with("alive", broker == null ? null : !broker.fenced())
+                            .with("leaders", counts.leaders(id))
+                            .with("replicas", counts.replicas(id)));
+        }
+        return nodes;
+    }
+
+    /// Where clients of the same listener find the broker, else those of its first.
+    private @Nullable Endpoint address(BrokerRegistration broker) {
+        return broker.endpoint(node.listener())
+                .orElseGet(() -> broker.endpoints().values().stream().findFirst().orElse(null));
+    }
+
+    private JsonObject self() {
+        Runtime runtime = Runtime.getRuntime();
+        ProcessHandle.Info process = ProcessHandle.current().info();
+        long nowMs = node.clock().wallMs();
+        return new JsonObject()
+                .with("bytesIn", node.meters().traffic(Traffic.BYTES_IN).count())
+                .with("bytesOut", node.meters().traffic(Traffic.BYTES_OUT).count())
+                .with("messagesIn", node.meters().traffic(Traffic.MESSAGES_IN).count())
+                .with("requests", node.requestCount().getAsLong())
+                .with("connections", node.connectionCount().getAsLong())
+                .with("heapUsed", runtime.totalMemory() - runtime.freeMemory())
+                .with(
+                        "processCpuMs",
+                        process.totalCpuDuration().map(Duration::toMillis).orElse(null))
+                .with(
+                        "uptimeMs",
+                        process.startInstant()
+                                .map(start -> nowMs - start.toEpochMilli())
+                                .orElse(null));
+    }
+
+    private List<JsonObject> disks() {
+        long startNanos = node.clock().nanoTime();
+        Disks known = disks;
+        if (known == null || startNanos - known.untilNanos() > 0) {
+            List<JsonObject> list = node.logs().describe().stream().map(OverviewApi::disk).toList();
+            long endNanos = node.clock().nanoTime();
+            long keptNanos = Math.max(DISKS_KEPT_NANOS, DISKS_KEPT_TIMES * (endNanos - startNanos));
+            known = new Disks(list, endNanos + keptNanos);
+            disks = known;
+        }
+        return known.list();
+    }
+
+    private static JsonObject disk(LogDirectoryView directory) {
+        return new JsonObject()
+                .with("path", directory.path().toString())
+                .with(
+                        "usedByLogs",
+                        directory.logs().stream().mapToLong(PartitionLog::sizeBytes).sum())
+                .with("free", known(directory.usableBytes()))
+                .with("total", known(directory.totalBytes()))
+                .with("stalledMs", directory.stalledMs())
+                .with("failure", directory.failure());
+    }
+
+    private static @Nullable Long known(long bytes) {
+        return bytes < 0 ? null : (Long) bytes;
+    }
+}

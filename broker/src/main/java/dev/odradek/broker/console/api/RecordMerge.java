@@ -1,0 +1,82 @@
+package dev.odradek.broker.console.api;
+
+import dev.odradek.broker.console.api.ReadRecords.Item;
+import dev.odradek.broker.console.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// Records of several partitions by their time, those of one partition by their offset.
+final class RecordMerge {
+    private static final class Source {
+        private final ReadRecords read;
+        private int shown;
+
+        private Source(ReadRecords read) {
+            this.read = read;
+        }
+
+        private boolean hasNext() {
+            return shown < read.items().size();
+        }
+
+        private Item next() {
+            return read.items().get(shown);
+        }
+    }
+
+    private final List<Source> sources;
+    private final List<Item> merged = new ArrayList<>();
+
+    private RecordMerge(Collection<ReadRecords> reads) {
+        this.sources = reads.stream().map(Source::new).toList();
+    }
+
+    /// The first ones, and where to go on.
+    static JsonObject first(Collection<ReadRecords> reads, int limit) {
+        var merge = new RecordMerge(reads);
+        merge.run(limit, true);
+        return merge.answer(merge.merged);
+    }
+
+    /// The last ones, and where to go on.
+    static JsonObject last(Collection<ReadRecords> reads, int limit) {
+        var merge = new RecordMerge(reads);
+        merge.run(Integer.MAX_VALUE, false);
+        List<Item> all = merge.merged;
+        return merge.answer(all.subList(Math.max(0, all.size() - limit), all.size()));
+    }
+
+    /// @param inOrder ends where a partition has more to be read first
+    private void run(int limit, boolean inOrder) {
+        var byTime =
+                new PriorityQueue<Source>(
+                        Comparator.comparingLong((Source source) -> source.next().timestampMs())
+                                .thenComparingInt(source -> source.read.partition()));
+        sources.stream().filter(Source::hasNext).forEach(byTime::add);
+        while (merged.size() < limit && !byTime.isEmpty()) {
+            Source first = byTime.remove();
+            merged.add(first.next());
+            first.shown++;
+            if (first.hasNext()) {
+                byTime.add(first);
+            } else if (inOrder && first.read.nextOffset() < first.read.end()) {
+                return;
+            }
+        }
+    }
+
+    private JsonObject answer(List<Item> items) {
+        var next = new JsonObject();
+        for (Source source : sources) {
+            next.with(
+                    String.valueOf(source.read.partition()),
+                    source.hasNext() ? source.next().offset() : source.read.nextOffset());
+        }
+        return new JsonObject()
+                .with("records", items.stream().map(Item::json).toList())
+                .with("next", next);
+    }
+}

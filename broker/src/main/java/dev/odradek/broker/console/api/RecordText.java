@@ -1,0 +1,74 @@
+package dev.odradek.broker.console.api;
+
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Refusal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/// Keys, values and headers as pages get them: text where the bytes are UTF-8, else Base64.
+public final class RecordText {
+    /// What is longer is cut off.
+    public static final int SHOWN_BYTES_MAX = 64 * 1024;
+
+    private RecordText() {}
+
+    /// @param sizeBytes negative for null
+    public static @Nullable JsonObject of(ByteBuf buffer, int at, int sizeBytes) {
+        if (sizeBytes < 0) {
+            return null;
+        }
+        boolean isCut = sizeBytes > SHOWN_BYTES_MAX;
+        byte[] bytes = ByteBufUtil.getBytes(buffer, at, Math.min(sizeBytes, SHOWN_BYTES_MAX));
+        String text = text(bytes, isCut);
+        var shown =
+                text == null
+                        ? new JsonObject().with("base64", Base64.getEncoder().encodeToString(bytes))
+                        : new JsonObject().with("text", text);
+        return isCut ? shown.with("truncated", true).with("bytes", sizeBytes) : shown;
+    }
+
+    /// Null where the bytes are something else.
+    ///
+    /// @param isCut whether the last character may have lost some of its bytes
+    private static @Nullable String text(byte[] bytes, boolean isCut) {
+        CharsetDecoder decoder =
+                StandardCharsets.UTF_8
+                        .newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPORT)
+                        .onUnmappableCharacter(CodingErrorAction.REPORT);
+        var chars = CharBuffer.allocate(bytes.length);
+        return decoder.decode(ByteBuffer.wrap(bytes), chars, !isCut).isError()
+                ? null
+                : chars.flip().toString();
+    }
+
+    /// The bytes that a visitor means by `{"text":"..."}` or `{"base64":"..."}`; null when the
+    /// field is left out or null.
+    static byte @Nullable [] bytes(Input input, String name) {
+        if (!input.has(name)) {
+            return null;
+        }
+        Input value = input.object(name);
+        String text = value.textOrNull("text");
+        if (text != null) {
+            return text.getBytes(StandardCharsets.UTF_8);
+        }
+        String base64 = value.textOrNull("base64");
+        if (base64 != null) {
+            try {
+                return Base64.getDecoder().decode(base64);
+            } catch (IllegalArgumentException e) {
+                throw Refusal.bad(name + " is no Base64: " + e.getMessage());
+            }
+        }
+        throw Refusal.bad(name + " has to be null, {\"text\":\"...\"} or {\"base64\":\"...\"}");
+    }
+}

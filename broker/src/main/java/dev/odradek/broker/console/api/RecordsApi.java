@@ -1,0 +1,343 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.getLater;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.AclOperation.READ;
+import static dev.odradek.metadata.AclOperation.WRITE;
+import static dev.odradek.metadata.ResourceType.TOPIC;
+
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.Offsets;
+import dev.odradek.broker.console.cluster.Rights;
+import dev.odradek.broker.console.cluster.Topics;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchRequest;
+import dev.odradek.wire.message.FetchRequest.FetchPartition;
+import dev.odradek.wire.message.FetchRequest.FetchTopic;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
+import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import dev.odradek.wire.record.RecordHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Reads records as a consumer would, and produces single ones.
+public final class RecordsApi {
+    private static final int LIMIT_MAX = 500;
+    private static final int LIMIT = 100;
+    private static final int WAIT_MS_MAX = 5_000;
+
+    /// Where others lead: fetches of other visitors wait behind this one.
+    private static final int WAIT_ELSEWHERE_MS_MAX = 500;
+
+    static final int PARTITIONS_MAX = 100;
+
+    /// Of keys, values and headers in one answer.
+    private static final int SHOWN_BYTES_MAX = 1024 * 1024;
+
+    private static final int FETCH_BYTES_MAX = 2 * 1024 * 1024;
+
+    /// How often a partition is asked again for an answer that is not full.
+    private static final int FETCHES_MAX = 8;
+
+    private static final short ACKS_ALL = -1;
+    private static final int PRODUCE_MS_MAX = 10_000;
+
+    private final ConsoleNode node;
+    private final Rights rights;
+    private final Topics topics;
+    private final Offsets offsets;
+    private final NodeRequests requests;
+    private final RandomGenerator random;
+
+    public RecordsApi(
+            ConsoleNode node,
+            Rights rights,
+            Topics topics,
+            Offsets offsets,
+            NodeRequests requests,
+            RandomGenerator random) {
+        this.node = node;
+        this.rights = rights;
+        this.topics = topics;
+        this.offsets = offsets;
+        this.requests = requests;
+        this.random = random;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                getLater("records", this::read, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
+                post("records/produce", this::produce, to(DESCRIBE, TOPIC), to(WRITE, TOPIC)));
+    }
+
+    private CompletableFuture<JsonObject> read(Visitor visitor, Input input) {
+        TopicImage topic = topics.find(visitor, input.text("topic"));
+        rights.require(visitor, READ, TOPIC, topic.name());
+        int limit = input.count("limit", 1, LIMIT_MAX, LIMIT);
+        int waitMs = input.count("maxWaitMs", 0, WAIT_MS_MAX, 0);
+        boolean isOne = input.has("partition");
+        boolean isLast = input.has("last");
+        Map<Integer, Long> from = from(visitor, topic, input, limit);
+        var reads = new TreeMap<Integer, ReadRecords>();
+        from.forEach((partition, offset) ->
+                reads.put(
+                        partition,
+                        new ReadRecords(
+                                topic.name(),
+                                partition,
+                                offset,
+                                limit,
+                                SHOWN_BYTES_MAX / Math.max(1, from.size()),
+                                isLast)));
+        return fetchLater(visitor, topic, reads, waitMs)
+                .thenApply(_ -> {
+                    for (int i = 1; i < FETCHES_MAX && fetch(visitor, topic, reads); i++) {
+                        // Until it is full, or nothing is left.
+                    }
+                    if (isOne) {
+                        return ofOne(reads.firstEntry().getValue());
+                    }
+                    return isLast
+                            ? RecordMerge.last(reads.values(), limit)
+                            : RecordMerge.first(reads.values(), limit);
+                });
+    }
+
+    // Where to begin.
+
+    private Map<Integer, Long> from(Visitor visitor, TopicImage topic, Input input, int limit) {
+        if (input.has("from")) {
+            return places(input.text("from"));
+        }
+        Collection<Integer> partitions =
+                input.has("partition")
+                        ? List.of((int) input.number("partition", 0, Integer.MAX_VALUE))
+                        : topic.partitions().keySet();
+        checkCount(partitions.size());
+        var from = new HashMap<Integer, Long>();
+        if (input.has("offset")) {
+            if (!input.has("partition")) {
+                throw Refusal.bad("offset needs a partition");
+            }
+            long offset = input.number("offset", 0, Long.MAX_VALUE);
+            partitions.forEach(each -> from.put(each, offset));
+            return from;
+        }
+        Map<Integer, Long> ends = offsets.at(visitor, topic, partitions, OffsetForTime.LATEST);
+        if (input.has("time")) {
+            long timestampMs = input.number("time", 0, Long.MAX_VALUE);
+            from.putAll(ends);
+            from.putAll(offsets.at(visitor, topic, partitions, timestampMs));
+            return from;
+        }
+        long last = input.number("last", 0, LIMIT_MAX, limit);
+        Map<Integer, Long> starts = offsets.at(visitor, topic, partitions, OffsetForTime.EARLIEST);
+        ends.forEach((partition, end) ->
+                from.put(partition, Math.max(starts.getOrDefault(partition, 0L), end - last)));
+        return from;
+    }
+
+    private static void checkCount(int partitions) {
+        if (partitions > PARTITIONS_MAX) {
+            throw Refusal.bad(
+                    "Records of at most "
+                            + PARTITIONS_MAX
+                            + " partitions are shown together: choose a partition");
+        }
+    }
+
+    /// @param text as in `0:12,1:40`
+    private static Map<Integer, Long> places(String text) {
+        var from = new HashMap<Integer, Long>();
+        for (String place : text.split(",", -1)) {
+            int colon = place.indexOf(':');
+            try {
+                int partition = Integer.parseInt(place, 0, Math.max(0, colon), 10);
+                long offset = Long.parseLong(place, colon + 1, place.length(), 10);
+                if (partition >= 0 && offset >= 0) {
+                    from.put(partition, offset);
+                    continue;
+                }
+            } catch (NumberFormatException _) {
+                // Said below.
+            }
+            throw Refusal.bad("from has to be a list as in 0:12,1:40 (partition:offset)");
+        }
+        checkCount(from.size());
+        return from;
+    }
+
+    // Fetches.
+
+    /// The first fetch, which may wait for records.
+    private CompletableFuture<?> fetchLater(
+            Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads, int waitMs) {
+        Map<Integer, List<Integer>> byLeader = Offsets.byLeader(topic, reads.keySet());
+        List<CompletableFuture<?>> fetches = new ArrayList<>();
+        byLeader.forEach((leader, partitions) -> {
+            boolean isAlone = leader == node.nodeId() && byLeader.size() == 1;
+            int thisWaitMs = isAlone ? waitMs : Math.min(waitMs, WAIT_ELSEWHERE_MS_MAX);
+            fetches.add(
+                    requests.askLater(
+                                    leader,
+                                    visitor,
+                                    Apis.FETCH,
+                                    request(topic, reads, partitions, thisWaitMs),
+                                    thisWaitMs)
+                            .thenAccept(response -> take(response, reads)));
+        });
+        return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new));
+    }
+
+    /// Goes on where something is missing.
+    ///
+    /// @return whether something was
+    private boolean fetch(Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads) {
+        List<Integer> open =
+                reads.values().stream()
+                        .filter(ReadRecords::isOpen)
+                        .map(ReadRecords::partition)
+                        .toList();
+        Offsets.byLeader(topic, open)
+                .forEach((leader, partitions) ->
+                        take(
+                                requests.askAt(
+                                        leader,
+                                        visitor,
+                                        Apis.FETCH,
+                                        request(topic, reads, partitions, 0)),
+                                reads));
+        return !open.isEmpty();
+    }
+
+    private static FetchRequest request(
+            TopicImage topic,
+            Map<Integer, ReadRecords> reads,
+            List<Integer> partitions,
+            int waitMs) {
+        var asked = new FetchTopic().topic(topic.name()).topicId(topic.id());
+        for (int partition : partitions) {
+            ReadRecords read = reads.get(partition);
+            if (read != null) {
+                asked.partitions()
+                        .add(
+                                new FetchPartition()
+                                        .partition(partition)
+                                        .fetchOffset(read.nextOffset())
+                                        .partitionMaxBytes(FETCH_BYTES_MAX / partitions.size()));
+            }
+        }
+        var request =
+                new FetchRequest()
+                        .maxWaitMs(waitMs)
+                        .minBytes(waitMs == 0 ? 0 : 1)
+                        .maxBytes(FETCH_BYTES_MAX)
+                        // No session.
+                        .sessionEpoch(-1);
+        request.topics().add(asked);
+        return request;
+    }
+
+    /// Of several leaders one answer after the other is taken.
+    private static void take(FetchResponse response, Map<Integer, ReadRecords> reads) {
+        Refusal.check(response.errorCode(), null);
+        synchronized (reads) {
+            for (var topic : response.responses()) {
+                for (var partition : topic.partitions()) {
+                    ReadRecords read = reads.get(partition.partitionIndex());
+                    if (read != null) {
+                        read.add(partition);
+                    }
+                }
+            }
+        }
+    }
+
+    // Answers.
+
+    private static JsonObject ofOne(ReadRecords read) {
+        return new JsonObject()
+                .with("records", read.items().stream().map(ReadRecords.Item::json).toList())
+                .with("nextOffset", read.nextOffset())
+                .with("start", read.start())
+                .with("end", read.end());
+    }
+
+    // Producing.
+
+    private JsonObject produce(Visitor visitor, Input input) {
+        TopicImage topic = topics.find(visitor, input.text("topic"));
+        rights.require(visitor, WRITE, TOPIC, topic.name());
+        byte[] key = RecordText.bytes(input, "key");
+        int partition = partition(topic, input, key);
+        int leader = Offsets.byLeader(topic, List.of(partition)).keySet().iterator().next();
+        List<RecordHeader> headers = new ArrayList<>();
+        for (Input header : input.objects("headers")) {
+            headers.add(new RecordHeader(header.text("key"), RecordText.bytes(header, "value")));
+        }
+        ByteBuf batch = Unpooled.buffer();
+        try (var builder = new RecordBatchBuilder(batch, Codec.NONE)) {
+            builder.append(
+                    0, node.clock().wallMs(), key, RecordText.bytes(input, "value"), headers);
+            builder.finish();
+        }
+        var data = new TopicProduceData().name(topic.name()).topicId(topic.id());
+        data.partitionData()
+                .add(
+                        new PartitionProduceData()
+                                .index(partition)
+                                .records(new BufferedRecords(batch)));
+        var request = new ProduceRequest().acks(ACKS_ALL).timeoutMs(PRODUCE_MS_MAX);
+        request.topicData().add(data);
+        var result =
+                requests.askAt(leader, visitor, Apis.PRODUCE, request)
+                        .responses()
+                        .getFirst()
+                        .partitionResponses()
+                        .getFirst();
+        String reason =
+                result.recordErrors().isEmpty()
+                        ? result.errorMessage()
+                        : result.recordErrors().getFirst().batchIndexErrorMessage();
+        Refusal.check(result.errorCode(), reason);
+        return new JsonObject().with("partition", partition).with("offset", result.baseOffset());
+    }
+
+    /// The one that is asked for, else as Kafka's producers choose: by the key, or any.
+    private int partition(TopicImage topic, Input input, byte @Nullable [] key) {
+        int count = topic.partitions().size();
+        if (input.has("partition")) {
+            return (int) input.number("partition", 0, Integer.MAX_VALUE);
+        }
+        if (count == 0) {
+            throw Refusal.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " is empty");
+        }
+        return key == null
+                ? random.nextInt(count)
+                : (KeyHash.murmur2(key) & Integer.MAX_VALUE) % count;
+    }
+}

@@ -1,0 +1,131 @@
+package dev.odradek.broker.console.api;
+
+import static dev.odradek.broker.console.api.Operation.get;
+import static dev.odradek.broker.console.api.Operation.post;
+import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.metadata.AclOperation.ALTER;
+import static dev.odradek.metadata.AclOperation.DESCRIBE;
+import static dev.odradek.metadata.ResourceType.CLUSTER;
+
+import dev.odradek.broker.console.cluster.NodeRequests;
+import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.Input;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Listing;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.metadata.ScramMechanism;
+import dev.odradek.wire.message.AlterUserScramCredentialsRequest;
+import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
+import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeUserScramCredentialsRequest;
+import dev.odradek.wire.message.DescribeUserScramCredentialsResponse.CredentialInfo;
+import dev.odradek.wire.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
+import java.util.Comparator;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Users with passwords that the cluster keeps. Passwords go in, and never out.
+public final class UsersApi {
+    private static final int SALT_BYTES = 26;
+
+    private final NodeRequests requests;
+    private final RandomGenerator random;
+
+    /// @param random nobody can guess what it yields
+    public UsersApi(NodeRequests requests, RandomGenerator random) {
+        this.requests = requests;
+        this.random = random;
+    }
+
+    public List<Operation> operations() {
+        return List.of(
+                get("users", this::list, to(DESCRIBE, CLUSTER)),
+                post("users/set", this::set, to(ALTER, CLUSTER)),
+                post("users/delete", this::delete, to(ALTER, CLUSTER)));
+    }
+
+    private JsonObject list(Visitor visitor, Input input) {
+        Listing listing = Listing.of(input);
+        var response =
+                requests.ask(
+                        visitor,
+                        Apis.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                        new DescribeUserScramCredentialsRequest().users(null));
+        Refusal.check(response.errorCode(), response.errorMessage());
+        List<DescribeUserScramCredentialsResult> found =
+                response.results().stream()
+                        .filter(each -> listing.isFound(each.user()))
+                        .sorted(Comparator.comparing(DescribeUserScramCredentialsResult::user))
+                        .toList();
+        return listing.page(
+                found,
+                DescribeUserScramCredentialsResult::user,
+                each ->
+                        new JsonObject()
+                                .with("name", each.user())
+                                .with(
+                                        "mechanisms",
+                                        each.credentialInfos().stream()
+                                                .map(UsersApi::credential)
+                                                .toList()));
+    }
+
+    private static JsonObject credential(CredentialInfo credential) {
+        ScramMechanism mechanism = ScramMechanism.of(credential.mechanism());
+        return new JsonObject()
+                .with("mechanism", mechanism == null ? "unknown" : mechanism.mechanismName())
+                .with("iterations", credential.iterations());
+    }
+
+    private static ScramMechanism mechanism(Input input) {
+        ScramMechanism mechanism = ScramMechanism.of(input.text("mechanism"));
+        if (mechanism == null) {
+            throw Refusal.bad("mechanism has to be SCRAM-SHA-256 or SCRAM-SHA-512");
+        }
+        return mechanism;
+    }
+
+    private JsonObject set(Visitor visitor, Input input) {
+        ScramMechanism mechanism = mechanism(input);
+        int iterations =
+                input.count(
+                        "iterations",
+                        ScramMechanism.ITERATIONS_MIN,
+                        ScramMechanism.ITERATIONS_MAX,
+                        ScramMechanism.ITERATIONS_MIN);
+        byte[] salt = new byte[SALT_BYTES];
+        random.nextBytes(salt);
+        var request = new AlterUserScramCredentialsRequest();
+        request.upsertions()
+                .add(
+                        new ScramCredentialUpsertion()
+                                .name(input.text("name"))
+                                .mechanism(mechanism.type())
+                                .iterations(iterations)
+                                .salt(salt)
+                                .saltedPassword(
+                                        mechanism.saltedPassword(
+                                                input.text("password"), salt, iterations)));
+        return alter(visitor, request);
+    }
+
+    private JsonObject delete(Visitor visitor, Input input) {
+        var request = new AlterUserScramCredentialsRequest();
+        request.deletions()
+                .add(
+                        new ScramCredentialDeletion()
+                                .name(input.text("name"))
+                                .mechanism(mechanism(input).type()));
+        return alter(visitor, request);
+    }
+
+    private JsonObject alter(Visitor visitor, AlterUserScramCredentialsRequest request) {
+        var result =
+                requests.ask(visitor, Apis.ALTER_USER_SCRAM_CREDENTIALS, request)
+                        .results()
+                        .getFirst();
+        Refusal.check(result.errorCode(), result.errorMessage());
+        return new JsonObject().with("name", result.user());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.broker.console.cluster.GroupListing.Item;
+import dev.odradek.broker.console.cluster.GroupOffsets.Place;
+import dev.odradek.broker.console.cluster.GroupOffsets.Source;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// How far groups are behind, in records and in time.
+///
+/// @param committed what they have read
+/// @param offsets where partitions end
+public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
+    /// A time takes a look at the disk; so many are looked up for an answer.
+    private static final int TIMES_MAX = 200;
+
+    /// Of one group in one partition. Null for what nobody knows.
+    ///
+    /// @param records that it has not read
+    /// @param ms age of the next one; known where there is a replica here
+    public record Lag(
+            TopicPartition partition,
+            long committed,
+            @Nullable Long end,
+            @Nullable Long records,
+            @Nullable Long ms) {}
+
+    /// Of one group, by partition.
+    public List<Lag> of(Visitor visitor, Item group) {
+        SortedMap<TopicPartition, Place> places = committed.of(visitor, group);
+        return lags(places, offsets.ends(places.keySet()), new Times());
+    }
+
+    /// Of several groups in all their partitions; without those that nobody knows. Each coordinator
+    /// is asked once for share groups and once for others, and each leader once.
+    public Map<String, Lag> sums(Visitor visitor, List<Item> groups) {
+        var bySource = new HashMap<Source, List<String>>();
+        for (Item group : groups) {
+            bySource.computeIfAbsent(Source.of(group), _ -> new ArrayList<>()).add(group.id());
+        }
+        var places = new HashMap<String, SortedMap<TopicPartition, Place>>();
+        bySource.forEach((source, ids) -> {
+            try {
+                places.putAll(committed.of(visitor, source, ids));
+            } catch (Refusal _) {
+                // The list is good without.
+            }
+        });
+        Set<TopicPartition> partitions = new HashSet<>();
+        places.values().forEach(each -> partitions.addAll(each.keySet()));
+        Map<TopicPartition, Long> ends = offsets.ends(partitions);
+        var times = new Times();
+        var sums = new HashMap<String, Lag>();
+        for (Item group : groups) {
+            SortedMap<TopicPartition, Place> place = places.get(group.id());
+            if (place != null && !place.isEmpty()) {
+                lags(place, ends, times).stream()
+                        .reduce(GroupLags::sum)
+                        .ifPresent(sum -> sums.put(group.id(), sum));
+            }
+        }
+        return sums;
+    }
+
+    private List<Lag> lags(
+            Map<TopicPartition, Place> places, Map<TopicPartition, Long> ends, Times times) {
+        List<Lag> lags = new ArrayList<>(places.size());
+        places.forEach((partition, place) -> {
+            long offset = place.offset();
+            Long end = ends.get(partition);
+            // A commit may be newer than the end that was looked up.
+            Long records =
+                    place.lag() != null || end == null
+                            ? place.lag()
+                            : (Long) Math.max(0, end - offset);
+            Long ms = records == null || records == 0 ? records : times.of(partition, offset);
+            lags.add(new Lag(partition, offset, end, records, ms));
+        });
+        return lags;
+    }
+
+    /// All records, and the oldest one.
+    private static Lag sum(Lag one, Lag other) {
+        boolean isKnown = one.records() != null && other.records() != null;
+        boolean hasTimes = one.ms() != null && other.ms() != null;
+        return new Lag(
+                one.partition(),
+                one.committed(),
+                one.end(),
+                isKnown ? (Long) (number(one.records()) + number(other.records())) : null,
+                hasTimes ? (Long) Math.max(number(one.ms()), number(other.ms())) : null);
+    }
+
+    private static long number(@Nullable Long known) {
+        return known == null ? 0 : known;
+    }
+
+    /// Ages of records, for one answer.
+    private final class Times {
+        private final long nowMs = node.clock().wallMs();
+        private final Map<GroupPlace, Long> known = new HashMap<>();
+
+        private record GroupPlace(TopicPartition partition, long offset) {}
+
+        /// How long ago a record was written; null where there is no replica here, and for those
+        /// after too many.
+        @Nullable Long of(TopicPartition partition, long offset) {
+            Partition here = node.partitions().get(partition);
+            if (here == null) {
+                return null;
+            }
+            // What retention has deleted will not be read.
+            var place = new GroupPlace(partition, Math.max(offset, here.log().logStartOffset()));
+            Long writtenMs = known.get(place);
+            if (writtenMs == null && known.size() < TIMES_MAX) {
+                writtenMs = writtenMs(here, place.offset());
+                known.put(place, writtenMs);
+            }
+            return writtenMs == null || writtenMs < 0
+                    ? null
+                    : (Long) Math.max(0, nowMs - writtenMs);
+        }
+
+        private static long writtenMs(Partition here, long offset) {
+            if (here.log().isStalled()) {
+                return -1;
+            }
+            try {
+                return here.read(log -> log.timestampAt(offset)).longValue();
+            } catch (LogFailureException _) {
+                // The log has told of it.
+                return -1;
+            }
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.broker.console.cluster.GroupListing.Item;
+import dev.odradek.broker.console.json.JsonObject;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.groups.consumer.EmbeddedProtocol;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
+import dev.odradek.wire.message.ConsumerGroupDescribeResponse;
+import dev.odradek.wire.message.DescribeGroupsRequest;
+import dev.odradek.wire.message.DescribeGroupsResponse;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
+import dev.odradek.wire.message.ShareGroupDescribeResponse;
+import dev.odradek.wire.message.StreamsGroupDescribeRequest;
+import dev.odradek.wire.message.StreamsGroupDescribeResponse;
+import dev.odradek.wire.message.StreamsGroupDescribeResponse.TaskIds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Who is in a group and has which partitions, of each kind of group in the same form.
+public record GroupMembers(NodeRequests requests, Visitor visitor) {
+    /// The state of a group without members. Source: Kafka GroupState.
+    private static final String EMPTY = "Empty";
+
+    /// What a coordinator says of a group.
+    ///
+    /// @param members in the form of the console, made when somebody looks
+    private record Described(
+            String groupId,
+            short errorCode,
+            @Nullable String errorMessage,
+            int memberCount,
+            Supplier<List<JsonObject>> members) {
+        static <M> Described of(
+                String groupId,
+                short errorCode,
+                @Nullable String errorMessage,
+                List<M> members,
+                Function<M, JsonObject> form) {
+            return new Described(
+                    groupId,
+                    errorCode,
+                    errorMessage,
+                    members.size(),
+                    () -> members.stream().map(form).toList());
+        }
+    }
+
+    /// @throws Refusal when the coordinator does not tell
+    public List<JsonObject> of(Item group) {
+        var where = new Coordinated(group.coordinator(), group.type());
+        Described found = describe(where, List.of(group.id())).getFirst();
+        Refusal.check(found.errorCode(), found.errorMessage());
+        return found.members().get();
+    }
+
+    private record Coordinated(int coordinator, String type) {}
+
+    /// How many there are in each of several groups; without those that nobody tells. Each
+    /// coordinator is asked once for each type.
+    public Map<String, Integer> counts(List<Item> groups) {
+        var counts = new HashMap<String, Integer>();
+        var asked = new LinkedHashMap<Coordinated, List<String>>();
+        for (Item group : groups) {
+            if (group.state().equals(EMPTY)) {
+                counts.put(group.id(), 0);
+            } else {
+                asked.computeIfAbsent(
+                                new Coordinated(group.coordinator(), group.type()),
+                                _ -> new ArrayList<>())
+                        .add(group.id());
+            }
+        }
+        asked.forEach((where, ids) -> {
+            try {
+                for (Described each : describe(where, ids)) {
+                    if (each.errorCode() == ErrorCode.NONE.code()) {
+                        counts.put(each.groupId(), each.memberCount());
+                    }
+                }
+            } catch (Refusal _) {
+                // The list is good without.
+            }
+        });
+        return counts;
+    }
+
+    private List<Described> describe(Coordinated where, List<String> ids) {
+        return switch (where.type()) {
+            case "consumer" ->
+                    requests
+                            .askAt(
+                                    where.coordinator(),
+                                    visitor,
+                                    Apis.CONSUMER_GROUP_DESCRIBE,
+                                    new ConsumerGroupDescribeRequest().groupIds(ids))
+                            .groups()
+                            .stream()
+                            .map(group ->
+                                    Described.of(
+                                            group.groupId(),
+                                            group.errorCode(),
+                                            group.errorMessage(),
+                                            group.members(),
+                                            GroupMembers::consumer))
+                            .toList();
+            case "share" ->
+                    requests
+                            .askAt(
+                                    where.coordinator(),
+                                    visitor,
+                                    Apis.SHARE_GROUP_DESCRIBE,
+                                    new ShareGroupDescribeRequest().groupIds(ids))
+                            .groups()
+                            .stream()
+                            .map(group ->
+                                    Described.of(
+                                            group.groupId(),
+                                            group.errorCode(),
+                                            group.errorMessage(),
+                                            group.members(),
+                                            GroupMembers::share))
+                            .toList();
+            case "streams" ->
+                    requests
+                            .askAt(
+                                    where.coordinator(),
+                                    visitor,
+                                    Apis.STREAMS_GROUP_DESCRIBE,
+                                    new StreamsGroupDescribeRequest().groupIds(ids))
+                            .groups()
+                            .stream()
+                            .map(group ->
+                                    Described.of(
+                                            group.groupId(),
+                                            group.errorCode(),
+                                            group.errorMessage(),
+                                            group.members(),
+                                            member -> streams(group.topology(), member)))
+                            .toList();
+            default ->
+                    requests
+                            .askAt(
+                                    where.coordinator(),
+                                    visitor,
+                                    Apis.DESCRIBE_GROUPS,
+                                    new DescribeGroupsRequest().groups(ids))
+                            .groups()
+                            .stream()
+                            .map(group ->
+                                    Described.of(
+                                            group.groupId(),
+                                            group.errorCode(),
+                                            group.errorMessage(),
+                                            group.members(),
+                                            member -> classic(group.protocolType(), member)))
+                            .toList();
+        };
+    }
+
+    private static JsonObject classic(
+            String protocolType, DescribeGroupsResponse.DescribedGroupMember member) {
+        var assignment =
+                protocolType.equals("consumer")
+                        ? EmbeddedProtocol.assignment(member.memberAssignment())
+                        : null;
+        return member(
+                member.memberId(),
+                member.groupInstanceId(),
+                member.clientId(),
+                member.clientHost(),
+                assignment == null
+                        ? List.of()
+                        : partitions(
+                                assignment.assignedPartitions(),
+                                ConsumerProtocolAssignment.TopicPartition::topic,
+                                ConsumerProtocolAssignment.TopicPartition::partitions));
+    }
+
+    private static JsonObject consumer(ConsumerGroupDescribeResponse.Member member) {
+        return member(
+                member.memberId(),
+                member.instanceId(),
+                member.clientId(),
+                member.clientHost(),
+                partitions(
+                        member.assignment().topicPartitions(),
+                        ConsumerGroupDescribeResponse.TopicPartitions::topicName,
+                        ConsumerGroupDescribeResponse.TopicPartitions::partitions));
+    }
+
+    private static JsonObject share(ShareGroupDescribeResponse.Member member) {
+        return member(
+                member.memberId(),
+                null,
+                member.clientId(),
+                member.clientHost(),
+                partitions(
+                        member.assignment().topicPartitions(),
+                        ShareGroupDescribeResponse.TopicPartitions::topicName,
+                        ShareGroupDescribeResponse.TopicPartitions::partitions));
+    }
+
+    /// Its tasks, and as its partitions those that the active ones read.
+    private static JsonObject streams(
+            StreamsGroupDescribeResponse.@Nullable Topology topology,
+            StreamsGroupDescribeResponse.Member member) {
+        var tasks = member.assignment();
+        var read = new ArrayList<Map.Entry<String, List<Integer>>>();
+        for (TaskIds active : tasks.activeTasks()) {
+            sources(topology, active.subtopologyId())
+                    .forEach(topic -> read.add(Map.entry(topic, active.partitions())));
+        }
+        JsonObject byRole =
+                new JsonObject()
+                        .with("active", names(tasks.activeTasks()))
+                        .with("standby", names(tasks.standbyTasks()))
+                        .with("warm-up", names(tasks.warmupTasks()));
+        return member(
+                        member.memberId(),
+                        member.instanceId(),
+                        member.clientId(),
+                        member.clientHost(),
+                        partitions(read, Map.Entry::getKey, Map.Entry::getValue))
+                .with("tasks", byRole);
+    }
+
+    /// The topics that a subtopology reads; none while the topology waits for its topics.
+    private static List<String> sources(
+            StreamsGroupDescribeResponse.@Nullable Topology topology, String subtopologyId) {
+        var subtopologies = topology == null ? null : topology.subtopologies();
+        var topics = new ArrayList<String>();
+        if (subtopologies != null) {
+            for (var each : subtopologies) {
+                if (each.subtopologyId().equals(subtopologyId)) {
+                    topics.addAll(each.sourceTopics());
+                    each.repartitionSourceTopics().forEach(topic -> topics.add(topic.name()));
+                }
+            }
+        }
+        return topics;
+    }
+
+    /// As the application's log has them: `1_0` is partition 0 of subtopology 1.
+    private static List<String> names(List<TaskIds> tasks) {
+        return tasks.stream()
+                .sorted(Comparator.comparing(TaskIds::subtopologyId))
+                .flatMap(each ->
+                        each.partitions().stream()
+                                .sorted()
+                                .map(partition -> each.subtopologyId() + "_" + partition))
+                .toList();
+    }
+
+    /// In the order of their names.
+    private static <P> List<JsonObject> partitions(
+            List<P> parts, Function<P, String> name, Function<P, List<Integer>> numbers) {
+        return parts.stream()
+                .sorted(Comparator.comparing(name))
+                .map(part ->
+                        new JsonObject()
+                                .with("topic", name.apply(part))
+                                .with("partitions", numbers.apply(part).stream().sorted().toList()))
+                .toList();
+    }
+
+    private static JsonObject member(
+            String id,
+            @Nullable String instanceId,
+            String clientId,
+            String host,
+            List<JsonObject> assignment) {
+        return new JsonObject()
+                .with("id", id)
+                .with("instanceId", instanceId)
+                .with("clientId", clientId)
+                // Kafka writes addresses as Java does.
+                .with("host", host.startsWith("/") ? host.substring(1) : host)
+                .with("assignment", assignment);
+    }
+}

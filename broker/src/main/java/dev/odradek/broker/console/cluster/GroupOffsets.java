@@ -1,0 +1,212 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.broker.console.cluster.GroupListing.Item;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
+import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
+import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import dev.odradek.wire.message.OffsetCommitRequest;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestPartition;
+import dev.odradek.wire.message.OffsetCommitRequest.OffsetCommitRequestTopic;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What groups have committed; of share groups, from where on they read.
+public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) {
+    private static final String NO_MEMBER = "";
+    private static final int NO_GENERATION = -1;
+    private static final int NO_EPOCH = -1;
+
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    /// Where a group is in a partition.
+    ///
+    /// @param lag as the coordinator of a share group tells it, since records after the offset may
+    ///   be done already; else null
+    public record Place(long offset, @Nullable Long lag) {}
+
+    /// Of one group.
+    public SortedMap<TopicPartition, Place> of(Visitor visitor, Item group) {
+        return of(visitor, Source.of(group), List.of(group.id()))
+                .getOrDefault(group.id(), new TreeMap<>(ORDER));
+    }
+
+    /// What groups have in common whose offsets one request tells.
+    record Source(int coordinator, boolean isShare) {
+        static Source of(Item group) {
+            return new Source(group.coordinator(), group.type().equals("share"));
+        }
+    }
+
+    /// Of several groups, by their ids.
+    public Map<String, SortedMap<TopicPartition, Place>> of(
+            Visitor visitor, Source source, List<String> ids) {
+        return source.isShare()
+                ? ofShareGroups(visitor, source.coordinator(), ids)
+                : committed(visitor, source.coordinator(), ids);
+    }
+
+    private Map<String, SortedMap<TopicPartition, Place>> committed(
+            Visitor visitor, int coordinator, List<String> ids) {
+        var request = new OffsetFetchRequest();
+        ids.forEach(id ->
+                request.groups()
+                        .add(
+                                new OffsetFetchRequestGroup()
+                                        .groupId(id)
+                                        .memberId(null)
+                                        .memberEpoch(NO_GENERATION)
+                                        .topics(null)));
+        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
+        for (var group :
+                requests.askAt(coordinator, visitor, Apis.OFFSET_FETCH, request).groups()) {
+            Refusal.check(group.errorCode(), null);
+            var offsets = new TreeMap<TopicPartition, Place>(ORDER);
+            for (var topic : group.topics()) {
+                String name = name(topic.name(), topic.topicId());
+                for (var partition : topic.partitions()) {
+                    if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
+                        offsets.put(
+                                new TopicPartition(name, partition.partitionIndex()),
+                                new Place(partition.committedOffset(), null));
+                    }
+                }
+            }
+            committed.put(group.groupId(), offsets);
+        }
+        return committed;
+    }
+
+    /// Newer versions name topics by their ids alone. Null for a topic that is gone.
+    private @Nullable String name(String name, Uuid id) {
+        if (!name.isEmpty()) {
+            return name;
+        }
+        TopicImage topic = image.get().topics().topic(id);
+        return topic == null ? null : topic.name();
+    }
+
+    private Map<String, SortedMap<TopicPartition, Place>> ofShareGroups(
+            Visitor visitor, int coordinator, List<String> ids) {
+        var request = new DescribeShareGroupOffsetsRequest();
+        for (String id : ids) {
+            request.groups()
+                    .add(new DescribeShareGroupOffsetsRequestGroup().groupId(id).topics(null));
+        }
+        var response =
+                requests.askAt(coordinator, visitor, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
+        var places = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
+        response.groups().forEach(group -> places.put(group.groupId(), places(group)));
+        return places;
+    }
+
+    private static SortedMap<TopicPartition, Place> places(
+            DescribeShareGroupOffsetsResponseGroup found) {
+        Refusal.check(found.errorCode(), found.errorMessage());
+        var offsets = new TreeMap<TopicPartition, Place>(ORDER);
+        for (var topic : found.topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.errorCode() == ErrorCode.NONE.code()
+                        && partition.startOffset() >= 0) {
+                    offsets.put(
+                            new TopicPartition(topic.topicName(), partition.partitionIndex()),
+                            new Place(
+                                    partition.startOffset(),
+                                    partition.lag() < 0 ? null : (Long) partition.lag()));
+                }
+            }
+        }
+        return offsets;
+    }
+
+    /// Has a group without members read from elsewhere.
+    ///
+    /// @throws Refusal when one of them cannot be set
+    public void set(Visitor visitor, Item group, Map<TopicPartition, Long> offsets) {
+        if (group.type().equals("share")) {
+            setShareGroup(visitor, group, offsets);
+            return;
+        }
+        var topics = new LinkedHashMap<String, OffsetCommitRequestTopic>();
+        offsets.forEach((partition, offset) ->
+                topics.computeIfAbsent(
+                                partition.topic(),
+                                name -> new OffsetCommitRequestTopic().name(name).topicId(id(name)))
+                        .partitions()
+                        .add(
+                                new OffsetCommitRequestPartition()
+                                        .partitionIndex(partition.partition())
+                                        .committedOffset(offset)
+                                        .committedLeaderEpoch(NO_EPOCH)
+                                        .committedMetadata("")));
+        var request =
+                new OffsetCommitRequest()
+                        .groupId(group.id())
+                        .memberId(NO_MEMBER)
+                        .generationIdOrMemberEpoch(NO_GENERATION);
+        request.topics().addAll(topics.values());
+        var response = requests.askAt(group.coordinator(), visitor, Apis.OFFSET_COMMIT, request);
+        for (var topic : response.topics()) {
+            for (var partition : topic.partitions()) {
+                check(group, partition.errorCode(), null);
+            }
+        }
+    }
+
+    private Uuid id(String topic) {
+        TopicImage found = image.get().topics().topic(topic);
+        return found == null ? Uuid.ZERO : found.id();
+    }
+
+    private void setShareGroup(Visitor visitor, Item group, Map<TopicPartition, Long> offsets) {
+        var topics = new LinkedHashMap<String, AlterShareGroupOffsetsRequestTopic>();
+        offsets.forEach((partition, offset) ->
+                topics.computeIfAbsent(
+                                partition.topic(),
+                                name -> new AlterShareGroupOffsetsRequestTopic().topicName(name))
+                        .partitions()
+                        .add(
+                                new AlterShareGroupOffsetsRequestPartition()
+                                        .partitionIndex(partition.partition())
+                                        .startOffset(offset)));
+        var request = new AlterShareGroupOffsetsRequest().groupId(group.id());
+        request.topics().addAll(topics.values());
+        var response =
+                requests.askAt(
+                        group.coordinator(), visitor, Apis.ALTER_SHARE_GROUP_OFFSETS, request);
+        check(group, response.errorCode(), response.errorMessage());
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                check(group, partition.errorCode(), partition.errorMessage());
+            }
+        }
+    }
+
+    private static void check(Item group, short code, @Nullable String message) {
+        ErrorCode error = ErrorCode.of(code);
+        if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.NON_EMPTY_GROUP) {
+            throw Refusal.of(
+                    error,
+                    "Group " + group.id() + " has members, which know better: stop them first");
+        }
+        Refusal.check(code, message);
+    }
+}

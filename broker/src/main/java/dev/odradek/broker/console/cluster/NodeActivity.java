@@ -1,0 +1,43 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.partition.Traffic;
+import dev.odradek.metadata.ClusterImage;
+
+/// Tells a node that works from one that rests: records flow, clients come or go, or the cluster
+/// changes. Requests alone do not count, for nodes ask each other all the time.
+@OwnedBy("the monitor of Changes")
+public final class NodeActivity {
+    private final ConsoleNode node;
+    private ClusterImage image = ClusterImage.EMPTY;
+    private int controllerId;
+    private long bytes;
+    private long connections;
+
+    public NodeActivity(ConsoleNode node) {
+        this.node = node;
+    }
+
+    /// Since the last call.
+    @SuppressWarnings("ReferenceEquality") // topics that are unchanged are the same object
+    public boolean hasChanged() {
+        ClusterImage imageNow = node.image().get();
+        int controllerIdNow = node.controllerId().getAsInt();
+        long bytesNow =
+                node.meters().traffic(Traffic.BYTES_IN).count()
+                        + node.meters().traffic(Traffic.BYTES_OUT).count();
+        long connectionsNow = node.connectionCount().getAsLong();
+        boolean hasChanged =
+                bytesNow != bytes
+                        || connectionsNow != connections
+                        || controllerIdNow != controllerId
+                        || imageNow.topics() != image.topics()
+                        || !imageNow.brokers().equals(image.brokers())
+                        || !imageNow.controllers().equals(image.controllers());
+        image = imageNow;
+        controllerId = controllerIdNow;
+        bytes = bytesNow;
+        connections = connectionsNow;
+        return hasChanged;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.broker.console.cluster.HandlerCall.Pending;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
+import dev.odradek.wire.message.ListOffsetsResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Where partitions begin and end, and where they are at a time. What has a replica here is told
+/// from memory, all else by its leader.
+public final class Offsets {
+    public static final Range UNKNOWN = new Range(null, null);
+
+    private static final int CONSUMER = -1;
+    private static final int ANY_EPOCH = -1;
+    private static final long ENDS_MS_MAX = 3_000;
+
+    private final ConsoleNode node;
+    private final NodeRequests requests;
+
+    public Offsets(ConsoleNode node, NodeRequests requests) {
+        this.node = node;
+        this.requests = requests;
+    }
+
+    /// Null for what nobody knows at the moment.
+    ///
+    /// @param end offset after the last record that consumers may read
+    public record Range(@Nullable Long start, @Nullable Long end) {}
+
+    /// Of partitions of one topic, by their numbers.
+    public Map<Integer, Range> ranges(TopicImage topic, Collection<Integer> partitions) {
+        var ranges = new HashMap<Integer, Range>();
+        var elsewhere = new ArrayList<TopicPartition>();
+        for (int number : partitions) {
+            var id = new TopicPartition(topic.name(), number);
+            Partition here = node.partitions().get(id);
+            if (here == null) {
+                elsewhere.add(id);
+            } else {
+                ranges.put(
+                        number, new Range(here.log().logStartOffset(), here.log().highWatermark()));
+            }
+        }
+        ends(elsewhere).forEach((id, end) -> ranges.put(id.partition(), new Range(null, end)));
+        return ranges;
+    }
+
+    /// Where partitions end, as far as somebody tells in time.
+    Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
+        var ends = new ConcurrentHashMap<TopicPartition, Long>();
+        var elsewhere = new ArrayList<TopicPartition>();
+        for (TopicPartition partition : partitions) {
+            Partition here = node.partitions().get(partition);
+            if (here == null) {
+                elsewhere.add(partition);
+            } else {
+                ends.put(partition, here.log().highWatermark());
+            }
+        }
+        if (elsewhere.isEmpty()) {
+            return ends;
+        }
+        var answered = new CountDownLatch(1);
+        node.ends()
+                .find(
+                        elsewhere,
+                        answers -> {
+                            answers.forEach((partition, answer) -> {
+                                if (answer instanceof OffsetQuery.Found found) {
+                                    ends.put(partition, found.offset());
+                                }
+                            });
+                            answered.countDown();
+                        });
+        try {
+            var _ = answered.await(ENDS_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return ends;
+    }
+
+    /// Asks the leaders of partitions for the first offset at or after a time.
+    ///
+    /// @param timestampMs or one of the constants of [OffsetForTime]
+    /// @return without partitions that have nothing so late
+    /// @throws Refusal when one of them cannot be told
+    public Map<Integer, Long> at(
+            Visitor visitor, TopicImage topic, Collection<Integer> partitions, long timestampMs) {
+        var pending = new ArrayList<CompletableFuture<Pending<ListOffsetsResponse>>>();
+        byLeader(topic, partitions)
+                .forEach((leader, led) ->
+                        pending.add(
+                                requests.begin(
+                                        visitor,
+                                        leader,
+                                        Apis.LIST_OFFSETS,
+                                        request(topic, led, timestampMs))));
+        var offsets = new HashMap<Integer, Long>();
+        for (var each : pending) {
+            for (var partition : requests.await(each).topics().getFirst().partitions()) {
+                Refusal.check(partition.errorCode(), null);
+                if (partition.offset() >= 0) {
+                    offsets.put(partition.partitionIndex(), partition.offset());
+                }
+            }
+        }
+        return offsets;
+    }
+
+    private static ListOffsetsRequest request(
+            TopicImage topic, List<Integer> partitions, long timestampMs) {
+        var asked = new ListOffsetsTopic().name(topic.name());
+        for (int partition : partitions) {
+            asked.partitions()
+                    .add(
+                            new ListOffsetsPartition()
+                                    .partitionIndex(partition)
+                                    .currentLeaderEpoch(ANY_EPOCH)
+                                    .timestamp(timestampMs));
+        }
+        var request = new ListOffsetsRequest().replicaId(CONSUMER);
+        request.topics().add(asked);
+        return request;
+    }
+
+    /// The numbers of partitions by the broker that leads them.
+    ///
+    /// @throws Refusal when there is no such partition, or it has no leader
+    public static Map<Integer, List<Integer>> byLeader(
+            TopicImage topic, Collection<Integer> partitions) {
+        var byLeader = new LinkedHashMap<Integer, List<Integer>>();
+        for (int number : partitions) {
+            PartitionRegistration partition = topic.partition(number);
+            if (partition == null) {
+                throw Refusal.of(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        topic.name() + " has no partition " + number);
+            }
+            if (!partition.hasLeader()) {
+                throw Refusal.of(
+                        ErrorCode.LEADER_NOT_AVAILABLE,
+                        "Partition "
+                                + number
+                                + " of "
+                                + topic.name()
+                                + " has no leader: start one of the brokers "
+                                + partition.replicas());
+            }
+            byLeader.computeIfAbsent(partition.leader(), _ -> new ArrayList<>()).add(number);
+        }
+        return byLeader;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.cluster.HandlerCall.Pending;
+import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.DescribeLogDirsRequest.DescribableLogDirTopic;
+import dev.odradek.wire.message.DescribeLogDirsResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// How large some replicas are, as their brokers have told.
+public final class ReplicaSizes {
+    /// For all brokers together: one that hangs must not keep anybody from cancelling a move to it.
+    private static final long PATIENCE_MS = 1_000;
+
+    private final Map<Replica, Long> sizes = new HashMap<>();
+
+    public record Replica(int broker, String topic, int partition) {}
+
+    private ReplicaSizes() {}
+
+    /// Asks each broker once, all at the same time. Takes `Describe` on the cluster.
+    public static ReplicaSizes ask(
+            NodeRequests requests, Clock clock, Visitor visitor, List<Replica> replicas) {
+        var asked = new HashMap<Integer, CompletableFuture<Pending<DescribeLogDirsResponse>>>();
+        replicas.stream()
+                .collect(Collectors.groupingBy(Replica::broker))
+                .forEach((broker, own) ->
+                        asked.put(
+                                broker,
+                                requests.begin(
+                                        visitor, broker, Apis.DESCRIBE_LOG_DIRS, request(own))));
+        long untilMs = clock.monotonicMs() + PATIENCE_MS;
+        var found = new ReplicaSizes();
+        asked.forEach((broker, pending) -> {
+            try {
+                found.add(broker, requests.await(pending, untilMs - clock.monotonicMs()));
+            } catch (Refusal _) {
+                // Its sizes are shown as unknown.
+            }
+        });
+        return found;
+    }
+
+    private static DescribeLogDirsRequest request(List<Replica> replicas) {
+        var topics = new HashMap<String, DescribableLogDirTopic>();
+        for (Replica replica : replicas) {
+            topics.computeIfAbsent(
+                            replica.topic(), name -> new DescribableLogDirTopic().topic(name))
+                    .partitions()
+                    .add(replica.partition());
+        }
+        return new DescribeLogDirsRequest().topics(List.copyOf(topics.values()));
+    }
+
+    private void add(int broker, DescribeLogDirsResponse response) {
+        for (var directory : response.results()) {
+            for (var topic : directory.topics()) {
+                for (var partition : topic.partitions()) {
+                    if (!partition.isFutureKey()) {
+                        sizes.put(
+                                new Replica(broker, topic.name(), partition.partitionIndex()),
+                                partition.partitionSize());
+                    }
+                }
+            }
+        }
+    }
+
+    /// Null where its broker has not answered, or has no such log yet.
+    public @Nullable Long bytes(Replica replica) {
+        return sizes.get(replica);
+    }
+}

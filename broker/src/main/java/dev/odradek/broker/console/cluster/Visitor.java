@@ -1,0 +1,98 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.access.Identity;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.RequestContext;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A user of the console. Handlers and authorizers see a client of the listener whose credentials
+/// were used.
+///
+/// Threads: any.
+public final class Visitor {
+    /// What he calls himself, in logs and for quotas.
+    static final String CLIENT_ID = "odradek-console";
+
+    private final ConnectionState connection;
+    private final @Nullable Identity identity;
+    private final Clock clock;
+    private volatile long throttledUntilNanos;
+
+    /// The groups that he saw last; [GroupListing] says for how long.
+    private volatile @Nullable GroupListing groups;
+
+    /// The topics that he may know of, as found out last.
+    private volatile Topics.@Nullable Seen topics;
+
+    /// A visitor without a password.
+    public Visitor(ConnectionState connection, Clock clock) {
+        this(connection, null, clock);
+    }
+
+    public Visitor(Identity identity, Clock clock) {
+        this(identity.connection(), identity, clock);
+    }
+
+    private Visitor(ConnectionState connection, @Nullable Identity identity, Clock clock) {
+        this.connection = connection;
+        this.identity = identity;
+        this.clock = clock;
+        this.throttledUntilNanos = clock.nanoTime();
+    }
+
+    public ConnectionState connection() {
+        return connection;
+    }
+
+    /// Null unless the visitor logged in with a password.
+    public @Nullable Identity identity() {
+        return identity;
+    }
+
+    /// Whether the login is known to have expired or to be revoked. Does not block.
+    public boolean isLoggedOut() {
+        return !connection.isOpen() || (identity != null && identity.password().hasEnded());
+    }
+
+    /// As in `User:alice`; null for somebody who did not log in.
+    public @Nullable String name() {
+        return connection.hasLoggedIn() ? connection.principal().toString() : null;
+    }
+
+    RequestContext context(int apiVersion) {
+        return new RequestContext((short) apiVersion, 0, CLIENT_ID, clock.nanoTime(), connection);
+    }
+
+    /// His quota is used up for so long.
+    void throttle(int timeMs) {
+        throttledUntilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeMs);
+    }
+
+    /// How long he still has to wait for his quota; 0 when he need not.
+    long throttledMs() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(throttledUntilNanos - clock.nanoTime()));
+    }
+
+    @Nullable GroupListing groups() {
+        return groups;
+    }
+
+    void groups(@Nullable GroupListing listed) {
+        groups = listed;
+    }
+
+    Topics.@Nullable Seen topics() {
+        return topics;
+    }
+
+    void topics(Topics.Seen seen) {
+        topics = seen;
+    }
+
+    /// He has gone.
+    public void leave() {
+        connection.loop().tryExecute(connection::closed);
+    }
+}

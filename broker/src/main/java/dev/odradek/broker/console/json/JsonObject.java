@@ -1,0 +1,24 @@
+package dev.odradek.broker.console.json;
+
+import dev.odradek.wire.json.JsonText;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// An answer, or a part of one, with its fields in order: texts, numbers, booleans, lists, other
+/// objects, and null.
+public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
+    private static final long serialVersionUID = 1;
+
+    /// Adds a field.
+    public JsonObject with(String name, @Nullable Object value) {
+        put(name, value);
+        return this;
+    }
+
+    public byte[] toBytes() {
+        var text = new JsonText().open();
+        forEach(text::field);
+        return text.close().toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,5 @@
+/// The JSON of the console API: request input, response objects, paging and errors.
+@NullMarked
+package dev.odradek.broker.console.json;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,184 @@
+package dev.odradek.broker.coordinator;
+
+import dev.odradek.base.measure.Asked;
+import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.MeasuredPool;
+import dev.odradek.base.measure.Meter;
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.QueueLoad;
+import dev.odradek.base.time.Clock;
+import dev.odradek.groups.GroupCensus;
+import dev.odradek.groups.GroupCoordinatorShard;
+import dev.odradek.groups.classic.GroupState;
+import dev.odradek.groups.directory.GroupEvent;
+import dev.odradek.groups.directory.GroupType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/// What the coordinators tell.
+public final class CoordinatorMetrics {
+    private static final String GROUPS = "kafka.server:type=group-coordinator-metrics";
+    private static final String SHARES = "kafka.server:type=share-coordinator-metrics";
+    private static final String CLASSIC =
+            "kafka.coordinator.group:type=GroupMetadataManager,name=Num";
+
+    private CoordinatorMetrics() {}
+
+    public static void addGroups(
+            Metrics metrics,
+            CoordinatorRuntime<GroupCoordinatorShard> groups,
+            GroupMeters meters,
+            MeasuredPool background,
+            Clock clock) {
+        var census =
+                new Asked<>(
+                        clock,
+                        () -> groups.tell(GroupCoordinatorShard::census),
+                        List.<GroupCensus>of());
+        metrics.gauge(CLASSIC + "Offsets", () -> sum(census, GroupCensus::offsets));
+        metrics.gauge(CLASSIC + "Groups", () -> count(census, GroupType.CLASSIC));
+        for (GroupState state : GroupState.values()) {
+            metrics.gauge(
+                    CLASSIC + "Groups" + state.wireName(),
+                    () -> count(census, GroupType.CLASSIC, state.wireName()));
+        }
+        for (GroupType type : GroupType.values()) {
+            metrics.add(
+                    GROUPS + ",protocol=" + type.wireName(),
+                    new Metric.Group(Map.of("group-count", () -> count(census, type))));
+        }
+        for (var entry : STATES.entrySet()) {
+            Map<String, Supplier<?>> values = new LinkedHashMap<>();
+            for (GroupType type : entry.getValue()) {
+                values.put(
+                        type.wireName() + "-group-count",
+                        () -> count(census, type, entry.getKey()));
+            }
+            metrics.add(GROUPS + ",state=" + entry.getKey(), new Metric.Group(values));
+        }
+        var values = new LinkedHashMap<>(loads(groups.meters()));
+        values.putAll(work(groups.meters()));
+        values.putAll(events(meters));
+        putSpread(values, "background-queue-time-ms", background.times().waits());
+        putSpread(values, "background-processing-time-ms", background.times().work());
+        values.put("background-thread-idle-ratio-avg", background::idleShare);
+        metrics.add(GROUPS, new Metric.Group(values));
+        addShards(metrics, GROUPS, groups);
+    }
+
+    private static void addShards(Metrics metrics, String name, CoordinatorRuntime<?> coordinator) {
+        for (ShardState state : List.of(ShardState.LOADING, ShardState.ACTIVE, ShardState.FAILED)) {
+            metrics.add(
+                    name + ",state=" + state.name().toLowerCase(Locale.ROOT),
+                    new Metric.Group(Map.of("num-partitions", () -> coordinator.count(state))));
+        }
+    }
+
+    /// The states that groups of the newer protocols have, with those that have them.
+    private static final Map<String, List<GroupType>> STATES =
+            Map.of(
+                    "Assigning", List.of(GroupType.CONSUMER, GroupType.STREAMS),
+                    "Reconciling", List.of(GroupType.CONSUMER, GroupType.STREAMS),
+                    "NotReady", List.of(GroupType.STREAMS),
+                    "Dead", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS),
+                    "Empty", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS),
+                    "Stable", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS));
+
+    private static int sum(Supplier<List<GroupCensus>> census, ToIntFunction<GroupCensus> counted) {
+        return census.get().stream().mapToInt(counted).sum();
+    }
+
+    private static int count(Supplier<List<GroupCensus>> census, GroupType type) {
+        return sum(
+                census,
+                each -> states(each, type).values().stream().mapToInt(Integer::intValue).sum());
+    }
+
+    private static int count(Supplier<List<GroupCensus>> census, GroupType type, String state) {
+        return sum(census, each -> states(each, type).getOrDefault(state, 0));
+    }
+
+    private static Map<String, Integer> states(GroupCensus census, GroupType type) {
+        return census.groups().getOrDefault(type, Map.of());
+    }
+
+    public static void addTransactions(Metrics metrics, CoordinatorRuntime<?> transactions) {
+        metrics.add(
+                "kafka.server:type=transaction-coordinator-metrics",
+                new Metric.Group(loads(transactions.meters())));
+    }
+
+    public static void addShares(Metrics metrics, ShareCoordinator shares) {
+        CoordinatorMeters meters = shares.runtime().meters();
+        var values = new LinkedHashMap<>(loads(meters));
+        values.putAll(work(meters));
+        Meter writes = shares.meters().writes();
+        values.put("write-rate", writes::perSecondInMinute);
+        values.put("write-total", () -> (double) writes.count());
+        Histogram latencies = shares.meters().latencies();
+        values.put("write-latency-avg", () -> latencies.read("Mean"));
+        values.put("write-latency-max", () -> latencies.quantile(1));
+        metrics.add(SHARES, new Metric.Group(values));
+        addShards(metrics, SHARES, shares.runtime());
+    }
+
+    private static Map<String, Supplier<?>> loads(CoordinatorMeters meters) {
+        Histogram loads = meters.loads();
+        Map<String, Supplier<?>> values = new LinkedHashMap<>();
+        values.put("partition-load-time-avg", () -> loads.read("Mean"));
+        values.put("partition-load-time-max", () -> loads.quantile(1));
+        return values;
+    }
+
+    /// From the request to the commit of what it changed. Kafka calls a request an event, and lets
+    /// it wait in a purgatory until its records are committed.
+    private static Map<String, Supplier<?>> work(CoordinatorMeters meters) {
+        Map<String, Supplier<?>> values = new LinkedHashMap<>();
+        List<QueueLoad> queues = meters.queues();
+        values.put(
+                "thread-idle-ratio-avg",
+                () -> queues.stream().mapToDouble(QueueLoad::idleShare).average().orElse(1));
+        values.put("event-queue-size", () -> queues.stream().mapToLong(QueueLoad::waiting).sum());
+        putSpread(values, "event-queue-time-ms", meters.requests().waits());
+        putSpread(values, "event-processing-time-ms", meters.requests().work());
+        putSpread(values, "event-purgatory-time-ms", meters.commits());
+        putSpread(values, "batch-linger-time-ms", meters.gatherings());
+        putSpread(values, "batch-flush-time-ms", meters.appends());
+        values.put("batch-flush-rate", meters.batches()::perSecondInMinute);
+        // A batch is built in memory of its own, which nobody keeps.
+        values.put("batch-buffer-cache-size-bytes", () -> 0L);
+        values.put("batch-buffer-cache-discard-count", () -> 0L);
+        return values;
+    }
+
+    private static void putSpread(
+            Map<String, Supplier<?>> values, String name, Histogram histogram) {
+        values.put(name + "-max", () -> histogram.quantile(1));
+        values.put(name + "-p50", () -> histogram.quantile(0.5));
+        values.put(name + "-p95", () -> histogram.quantile(0.95));
+        values.put(name + "-p99", () -> histogram.quantile(0.99));
+        values.put(name + "-p999", () -> histogram.quantile(0.999));
+    }
+
+    private static Map<String, Supplier<?>> events(GroupMeters meters) {
+        Map<String, Supplier<?>> values = new LinkedHashMap<>();
+        putMeter(values, "offset-commit", meters.of(GroupEvent.OFFSET_COMMITTED));
+        putMeter(values, "offset-deletion", meters.of(GroupEvent.OFFSET_DELETED));
+        putMeter(values, "offset-expiration", meters.of(GroupEvent.OFFSET_EXPIRED));
+        putMeter(values, "group-completed-rebalance", meters.of(GroupEvent.REBALANCE_COMPLETED));
+        putMeter(values, "share-group-rebalance", meters.of(GroupEvent.SHARE_REBALANCE));
+        putMeter(values, "streams-group-rebalance", meters.of(GroupEvent.STREAMS_REBALANCE));
+        putMeter(values, "consumer-group-rebalance", meters.of(GroupEvent.CONSUMER_REBALANCE));
+        return values;
+    }
+
+    private static void putMeter(Map<String, Supplier<?>> values, String name, Meter meter) {
+        values.put(name + "-rate", meter::perSecondInMinute);
+        values.put(name + "-count", () -> (double) meter.count());
+    }
+}

@@ -1,0 +1,41 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.MarkerSender;
+import dev.odradek.broker.metadata.MetadataCache;
+import dev.odradek.groups.transaction.TransactionCluster;
+import dev.odradek.groups.transaction.TransactionMarkers;
+import dev.odradek.metadata.Feature;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The cluster as the transaction coordinator sees it.
+public record ClusterOfTransactions(
+        MetadataCache cluster,
+        CoordinatorRuntime<?> groups,
+        ProducerIds producerIds,
+        MarkerSender markers)
+        implements TransactionCluster {
+    @Override
+    public short transactionVersion() {
+        return cluster.image().features().level(Feature.TRANSACTION_VERSION);
+    }
+
+    @Override
+    public int offsetsPartitionOf(String groupId) {
+        return groups.partitionFor(groupId);
+    }
+
+    @Override
+    public void nextProducerId(ProducerIdTaker taker) {
+        producerIds.next(taker::onProducerId);
+    }
+
+    @Override
+    public void writeMarkers(
+            TransactionMarkers ended, Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+        markers.write(ended, onAnswer);
+    }
+}

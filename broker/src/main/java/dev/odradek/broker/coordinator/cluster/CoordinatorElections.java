@@ -1,0 +1,95 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import dev.odradek.base.task.TaskExecutor;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.partition.Leadership;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LocalReplicaChanges;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Tells the coordinators which partitions of their internal topics this broker leads, and which
+/// topics are gone. Comes after the replicas were applied.
+public final class CoordinatorElections implements MetadataPublisher.Subscriber {
+    private final int brokerId;
+    private final Partitions partitions;
+    private final TaskExecutor metadataQueue;
+    private final Map<String, CoordinatorRuntime<?>> coordinatorByTopic = new LinkedHashMap<>();
+
+    /// @param metadataQueue runs a task between two images
+    public CoordinatorElections(
+            int brokerId,
+            Partitions partitions,
+            List<CoordinatorRuntime<?>> coordinators,
+            TaskExecutor metadataQueue) {
+        this.metadataQueue = metadataQueue;
+        this.brokerId = brokerId;
+        this.partitions = partitions;
+        coordinators.forEach(each -> coordinatorByTopic.put(each.type().topic(), each));
+    }
+
+    @Override
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        coordinatorByTopic.forEach((name, coordinator) -> {
+            TopicImage topic = image.topics().topic(name);
+            if (topic != null) {
+                coordinator.topicHas(topic.partitions().size());
+            }
+        });
+        LocalReplicaChanges changes = LocalReplicaChanges.of(delta.topics(), brokerId);
+        changes.deleted().forEach(this::resign);
+        changes.followers().keySet().forEach(this::resign);
+        onServed(changes.leaders().keySet());
+        Map<String, Uuid> gone = new HashMap<>();
+        for (TopicImage topic : delta.topics().deleted()) {
+            gone.put(topic.name(), topic.id());
+        }
+        if (!gone.isEmpty()) {
+            coordinatorByTopic.values().forEach(each -> each.onTopicsDeleted(gone));
+        }
+    }
+
+    /// Partitions that this broker leads are served now, which they may not have been when it began
+    /// to lead them. On the metadata queue.
+    public void onServed(Collection<TopicPartition> led) {
+        led.forEach(this::lead);
+    }
+
+    private void resign(TopicPartition id) {
+        CoordinatorRuntime<?> coordinator = coordinatorByTopic.get(id.topic());
+        if (coordinator != null) {
+            coordinator.resign(id.partition());
+        }
+    }
+
+    private void leadLater(TopicPartition id) {
+        metadataQueue.tryExecute(() -> lead(id));
+    }
+
+    private void lead(TopicPartition id) {
+        CoordinatorRuntime<?> coordinator = coordinatorByTopic.get(id.topic());
+        if (coordinator == null) {
+            return;
+        }
+        Partition partition = partitions.get(id);
+        if (partition != null && partition.whenEpochBegins(() -> leadLater(id))) {
+            return;
+        }
+        if (partition != null && partition.leadership() instanceof Leadership.Leading leading) {
+            coordinator.lead(new PartitionCoordinatorLog(partition, leading.epoch()));
+        } else {
+            // Its log is not available: groups must not live on what can no longer be written.
+            coordinator.resign(id.partition());
+        }
+    }
+}

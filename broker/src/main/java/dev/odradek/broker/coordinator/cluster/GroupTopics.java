@@ -1,0 +1,98 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicChange;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.codec.Uuid;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The topics of the newest image as consumer groups see them. Comes before the coordinators hear
+/// of what they lead. Everybody reads; the metadata queue changes.
+public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier<TopicsView> {
+    private volatile View view = new View(ClusterImage.EMPTY, 0, 0);
+
+    @Override
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        boolean hasNew = false;
+        for (TopicChange change : delta.topics().changed()) {
+            hasNew |= change.before() == null;
+        }
+        boolean isOther = !delta.topics().isEmpty() || !delta.brokers().isEmpty();
+        long version = image.provenance().offset();
+        view =
+                new View(
+                        image,
+                        isOther ? version : view.contentVersion(),
+                        hasNew ? version : view.newestTopicVersion());
+    }
+
+    @Override
+    public TopicsView get() {
+        return view;
+    }
+
+    private record View(ClusterImage image, long contentVersion, long newestTopicVersion)
+            implements TopicsView {
+        @Override
+        public long version() {
+            return image.provenance().offset();
+        }
+
+        @Override
+        public Collection<String> names() {
+            return image.topics().byName().keySet();
+        }
+
+        @Override
+        public Uuid idOf(String name) {
+            TopicImage topic = image.topics().topic(name);
+            return topic == null ? Uuid.ZERO : topic.id();
+        }
+
+        @Override
+        public @Nullable String nameOf(Uuid topicId) {
+            TopicImage topic = image.topics().topic(topicId);
+            return topic == null ? null : topic.name();
+        }
+
+        @Override
+        public int partitionCount(Uuid topicId) {
+            TopicImage topic = image.topics().topic(topicId);
+            return topic == null ? 0 : topic.partitions().size();
+        }
+
+        @Override
+        public List<String> racks(Uuid topicId, int partition) {
+            PartitionRegistration registration = image.topics().partition(topicId, partition);
+            List<String> racks = new ArrayList<>();
+            if (registration != null) {
+                for (int replica : registration.replicas()) {
+                    BrokerRegistration broker = image.broker(replica);
+                    String rack = broker == null ? null : broker.rack();
+                    if (rack != null) {
+                        racks.add(rack);
+                    }
+                }
+            }
+            return racks;
+        }
+
+        @Override
+        public boolean offsetsCarryTopicIds() {
+            return image.features()
+                    .metadataVersion()
+                    .orElse(MetadataVersion.LATEST_PRODUCTION)
+                    .isAtLeast(MetadataVersion.V3_5_IV0);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.broker.coordinator.CoordinatorLog;
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionListener;
+import dev.odradek.log.AppendOutcome;
+import dev.odradek.log.LogRead;
+import dev.odradek.log.LogSlice;
+import dev.odradek.log.ReadBound;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.compress.Codec;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A partition of an internal topic as its coordinator uses it, in one leader epoch.
+final class PartitionCoordinatorLog implements CoordinatorLog {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.metadata.PartitionCoordinatorLog");
+
+    private final Partition partition;
+    private final int leaderEpoch;
+    private volatile @Nullable PartitionListener watcher;
+
+    PartitionCoordinatorLog(Partition partition, int leaderEpoch) {
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+    }
+
+    @Override
+    public int partition() {
+        return partition.topicPartition().partition();
+    }
+
+    @Override
+    public int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    @Override
+    public Path logDirectory() {
+        return requireNonNull(partition.log().directory().getParent());
+    }
+
+    @Override
+    public boolean isStalled() {
+        return partition.log().isStalled();
+    }
+
+    @Override
+    public long logStartOffset() {
+        return partition.log().logStartOffset();
+    }
+
+    @Override
+    public long logEndOffset() {
+        return partition.log().logEndOffset();
+    }
+
+    /// Nothing once the epoch is over: what another leader commits may have taken the place of what
+    /// was appended here. The leadership is read last, so that it held when the offset was read.
+    @Override
+    public long highWatermark() {
+        long committed = partition.log().highWatermark();
+        boolean leads =
+                partition.leadership() instanceof Leading leading && leading.epoch() == leaderEpoch;
+        return leads ? committed : 0;
+    }
+
+    @Override
+    public int batchBytesMax() {
+        var config = partition.log().config();
+        return Math.min(config.messages().bytesMax(), config.segments().segmentBytes());
+    }
+
+    @Override
+    public @Nullable Codec codec() {
+        return partition.log().config().messages().codec();
+    }
+
+    @Override
+    public Appended append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
+        return switch (partition.append(
+                batch, AppendOrigin.COORDINATOR, true, leaderEpoch, guard, transactionVersion)) {
+            case AppendOutcome.Appended at -> new Appended.At(at.baseOffset(), at.lastOffset());
+            case AppendOutcome.Duplicate at -> new Appended.At(at.baseOffset(), at.lastOffset());
+            case AppendOutcome.Rejected rejected -> new Appended.Rejected(rejected.error());
+        };
+    }
+
+    @Override
+    public void watchHighWatermark(Runnable onAdvance) {
+        var added =
+                new PartitionListener() {
+                    @Override
+                    public void onProgress(int sizeBytes) {
+                        onAdvance.run();
+                    }
+
+                    @Override
+                    public void onChange() {
+                        onAdvance.run();
+                    }
+                };
+        watcher = added;
+        partition.watch(added);
+    }
+
+    @Override
+    public void unwatchHighWatermark() {
+        PartitionListener added = watcher;
+        if (added != null) {
+            partition.unwatch(added);
+        }
+    }
+
+    @Override
+    public int read(long fromOffset, int bytesMax, ByteBuf target) throws IOException {
+        return switch (partition.read(
+                log -> log.read(fromOffset, bytesMax, ReadBound.LOG_END, true))) {
+            case LogSlice slice -> {
+                int before = target.writerIndex();
+                try {
+                    slice.readInto(target);
+                } finally {
+                    slice.release();
+                }
+                yield target.writerIndex() - before;
+            }
+            case LogRead.OutOfRange range ->
+                    throw new IOException(
+                            "offset %d of %s is not within [%d, %d]"
+                                    .formatted(
+                                            fromOffset,
+                                            partition.topicPartition(),
+                                            range.logStartOffset(),
+                                            range.logEndOffset()));
+        };
+    }
+
+    /// Without effect when another node leads now: its coordinator will come to the same.
+    @Override
+    public void deleteBefore(long offset) {
+        ErrorCode error = partition.deleteRecordsBefore(offset, _ -> {});
+        if (error != ErrorCode.NONE) {
+            log.debug(
+                    "{} keeps its records below {}: {}", partition.topicPartition(), offset, error);
+        }
+    }
+}

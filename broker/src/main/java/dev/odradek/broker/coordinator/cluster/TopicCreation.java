@@ -1,0 +1,135 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.coordinator.CoordinatorDirectory;
+import dev.odradek.broker.coordinator.CoordinatorType;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.metadata.MetadataCache;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicNames;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsRequest.CreatableTopic;
+import dev.odradek.wire.message.CreateTopicsResponse;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+
+/// Topics that are made because somebody needs them: those that clients ask for by name, and the
+/// internal ones. Each is asked of the controller once, until that has answered. Also finds the
+/// coordinators, which live on internal topics.
+public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
+    private static final RateLimitedLog refusals =
+            RateLimitedLog.forFailures(LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
+
+    /// A number of partitions or replicas that the controller's own settings decide.
+    private static final int BY_CONTROLLER = -1;
+
+    private final MetadataCache cluster;
+    private final LiveConfig config;
+    private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
+    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+
+    /// @param controller asks the controller to create topics
+    public TopicCreation(
+            MetadataCache cluster,
+            LiveConfig config,
+            BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller) {
+        this.cluster = cluster;
+        this.config = config;
+        this.controller = controller;
+    }
+
+    @Override
+    public ErrorCode errorFor(String topic) {
+        return TopicNames.isLegal(topic)
+                ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                : ErrorCode.INVALID_TOPIC_EXCEPTION;
+    }
+
+    @Override
+    public void create(Set<String> topics) {
+        if (!config.current().get(LogSettings.AUTO_CREATE_TOPICS_ENABLE)) {
+            return;
+        }
+        for (String topic : topics) {
+            CoordinatorType coordinator = CoordinatorType.ofTopic(topic);
+            if (coordinator != null) {
+                createTopic(coordinator);
+            } else {
+                ask(onFirstUse(topic));
+            }
+        }
+    }
+
+    /// This broker's numbers hold, not those in the controller's file, as far as this broker's file
+    /// has any. Source: Kafka DefaultAutoTopicCreationManager.
+    private CreatableTopic onFirstUse(String name) {
+        BrokerConfig own = config.current();
+        Setting<Integer> partitions = LogSettings.NUM_PARTITIONS;
+        Setting<Integer> replicas = ReplicationSettings.DEFAULT_REPLICATION_FACTOR;
+        return new CreatableTopic()
+                .name(name)
+                .numPartitions(own.isSet(partitions) ? own.get(partitions) : BY_CONTROLLER)
+                .replicationFactor(
+                        (short) (own.isSet(replicas) ? own.get(replicas) : BY_CONTROLLER));
+    }
+
+    @Override
+    public void createTopic(CoordinatorType type) {
+        ask(type.newTopic(config.current()));
+    }
+
+    @Override
+    public Located locate(CoordinatorType type, int partition, String listener) {
+        ClusterImage image = cluster.image();
+        TopicImage topic = image.topics().topic(type.topic());
+        if (topic == null) {
+            return new Located.NoTopic();
+        }
+        PartitionRegistration registration = topic.partition(partition);
+        BrokerRegistration leader =
+                registration == null ? null : image.broker(registration.leader());
+        if (leader == null || leader.fenced()) {
+            return new Located.NoLeader();
+        }
+        var endpoint = leader.endpoint(listener);
+        return endpoint.isEmpty()
+                ? new Located.NoLeader()
+                : new Located.At(
+                        new Endpoint(leader.id(), endpoint.get().host(), endpoint.get().port()));
+    }
+
+    private void ask(CreatableTopic topic) {
+        if (!underWay.add(topic.name())) {
+            return;
+        }
+        var request =
+                new CreateTopicsRequest()
+                        .timeoutMs(config.current().get(NodeSettings.REQUEST_TIMEOUT_MS));
+        request.topics().add(topic);
+        controller.accept(request, response -> onCreated(topic.name(), response));
+    }
+
+    private void onCreated(String name, CreateTopicsResponse response) {
+        underWay.remove(name);
+        for (CreateTopicsResponse.CreatableTopicResult result : response.topics()) {
+            ErrorCode error = ErrorCode.of(result.errorCode());
+            if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                refusals.warn(
+                        "Topic %s could not be created on first use: %s %s"
+                                .formatted(name, error, result.errorMessage()));
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.odradek.broker.fetch;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricSource;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.WaitingRequests;
+import dev.odradek.broker.partition.metrics.PartitionSources;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Requests that wait for partitions, Kafka's purgatories, and what is kept of fetches from one to
+/// the next.
+public final class WaitingMetrics {
+    private static final String WAITING =
+            "kafka.server:type=DelayedOperationPurgatory,name=%s,delayedOperation=%s";
+    private static final String EXPIRED_PRODUCES =
+            "kafka.server:type=DelayedProduceMetrics,name=ExpiresPerSec";
+    private static final String EXPIRED_FETCHES =
+            "kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=";
+    private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
+
+    /// Nothing of these waits here, as in most of Kafka's brokers.
+    private static final List<String> NEVER_WAITING =
+            List.of("AlterAcls", "RemoteFetch", "RemoteListOffsets");
+
+    private WaitingMetrics() {}
+
+    public static void add(Metrics metrics, BrokerMeters meters, FetchService fetches) {
+        FetchMeters fetched = fetches.meters();
+        addWaiting(metrics, "Produce", meters.produces());
+        addWaiting(metrics, "DeleteRecords", meters.deletions());
+        addWaiting(metrics, "Fetch", fetched.waiting());
+        NEVER_WAITING.forEach(each -> addWaiting(metrics, each, new WaitingRequests()));
+
+        metrics.add(EXPIRED_PRODUCES, meters.expiredProduces());
+        metrics.addAll(EXPIRED_PRODUCES + ",topic=*,partition=*", new ExpiredProduces(meters));
+        metrics.add(EXPIRED_FETCHES + "consumer", fetched.expiredOfConsumers());
+        metrics.add(EXPIRED_FETCHES + "follower", fetched.expiredOfFollowers());
+
+        metrics.gauge(SESSIONS + "NumIncrementalFetchSessions", fetches.sessions()::size);
+        metrics.gauge(
+                SESSIONS + "NumIncrementalFetchPartitionsCached", fetches.sessions()::partitions);
+        metrics.add(SESSIONS + "IncrementalFetchSessionEvictionsPerSec", fetched.evictedSessions());
+    }
+
+    /// Adds the gauges of one purgatory.
+    public static void addWaiting(Metrics metrics, String operation, WaitingRequests waiting) {
+        metrics.gauge(WAITING.formatted("NumDelayedOperations", operation), waiting::requests);
+        metrics.gauge(WAITING.formatted("PurgatorySize", operation), waiting::partitions);
+    }
+
+    private record ExpiredProduces(BrokerMeters meters) implements MetricSource {
+        @Override
+        public void forEach(Visitor visitor) {
+            meters.expiredProducesOf()
+                    .forEach((partition, meter) ->
+                            visitor.metric(
+                                    meter,
+                                    partition.topic(),
+                                    Integer.toString(partition.partition())));
+        }
+
+        @Override
+        public @Nullable Metric find(List<String> values) {
+            TopicPartition partition = PartitionSources.partition(values.get(0), values.get(1));
+            return partition == null ? null : meters.expiredProducesOf().get(partition);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.odradek.broker.forward;
+
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.peer.PeerChannel;
+import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.broker.peer.Purposes;
+import dev.odradek.raft.core.QuorumEndpoint;
+import dev.odradek.raft.driver.QuorumPeers;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ApiKey;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.RecordBytes;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.FetchResponse;
+import dev.odradek.wire.message.FetchSnapshotResponse;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The metadata quorum's way to its other replicas: one channel for each address.
+///
+/// Threads: any.
+public final class QuorumChannels implements QuorumPeers {
+    private final PeerChannels channels;
+    private final String listener;
+    private final int timeoutMs;
+
+    /// @param listener name of the listener that this node's controllers use; of a replica that has
+    ///   none of that name, the first is used
+    /// @param timeoutMs `controller.quorum.request.timeout.ms`
+    public QuorumChannels(PeerChannels channels, String listener, int timeoutMs) {
+        this.channels = channels;
+        this.listener = listener;
+        this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public void send(
+            int to, List<QuorumEndpoint> endpoints, Message request, Consumer<Outcome> onDone) {
+        ApiKey key = ApiKey.of(request.apiKey());
+        if (key == null) {
+            throw new IllegalArgumentException("no request: " + request);
+        }
+        QuorumEndpoint endpoint = choose(endpoints, listener);
+        PeerChannel channel =
+                channels.channel(Purposes.RAFT, new PeerAddress(endpoint.host(), endpoint.port()));
+        send(channel, Apis.of(key), request, onDone);
+    }
+
+    /// The endpoint whose listener has this name, else the first.
+    ///
+    /// @param endpoints at least one
+    public static QuorumEndpoint choose(List<QuorumEndpoint> endpoints, String listener) {
+        for (QuorumEndpoint endpoint : endpoints) {
+            if (endpoint.listener().equals(listener)) {
+                return endpoint;
+            }
+        }
+        return endpoints.getFirst();
+    }
+
+    @SuppressWarnings("unchecked") // the API was found by the request's own key
+    private <Q extends Message, R extends Message> void send(
+            PeerChannel channel, Api<Q, R> api, Message request, Consumer<Outcome> onDone) {
+        channel.send(
+                api,
+                _ -> (Q) request,
+                timeoutMs,
+                outcome ->
+                        onDone.accept(
+                                switch (outcome) {
+                                    case PeerOutcome.Answered<R> answered ->
+                                            new Outcome.Answered(kept(answered.response()));
+                                    case PeerOutcome.Unsupported<R> _ -> new Outcome.Unsupported();
+                                    case PeerOutcome.Failed<R> failed ->
+                                            new Outcome.Failed(failed.refused());
+                                }));
+    }
+
+    /// The response with copies of its records: the quorum looks at them on its own queue, when the
+    /// frame is gone.
+    private static Message kept(Message response) {
+        switch (response) {
+            case FetchResponse fetched ->
+                    fetched.responses().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .forEach(partition -> partition.records(copy(partition.records())));
+            case FetchSnapshotResponse fetched ->
+                    fetched.topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .forEach(partition ->
+                                    partition.unalignedRecords(
+                                            copyOf(partition.unalignedRecords())));
+            default -> {
+                // It holds copies already.
+            }
+        }
+        return response;
+    }
+
+    private static @Nullable RecordBytes copy(@Nullable RecordBytes records) {
+        return records == null ? null : copyOf(records);
+    }
+
+    private static RecordBytes copyOf(RecordBytes records) {
+        return records instanceof BufferedRecords(var buffer)
+                ? new BufferedRecords(Unpooled.copiedBuffer(buffer))
+                : records;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.odradek.broker.metadata.metrics;
+
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.metadata.TopicsImage;
+import java.util.Collection;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Counts what the cluster has. Partitions are counted once for each version of the topics that
+/// somebody asks about.
+///
+/// Threads: any.
+final class ClusterTally {
+    private final Supplier<ClusterImage> cluster;
+    private volatile Partitions partitions = new Partitions(TopicsImage.EMPTY, 0, 0, 0);
+
+    /// @param topics those that were counted
+    private record Partitions(TopicsImage topics, int all, int leaderless, int notPreferred) {}
+
+    ClusterTally(Supplier<ClusterImage> cluster) {
+        this.cluster = cluster;
+    }
+
+    int brokers(Predicate<BrokerRegistration> which) {
+        return (int) cluster.get().brokers().values().stream().filter(which).count();
+    }
+
+    int topics() {
+        return cluster.get().topics().size();
+    }
+
+    int partitions() {
+        return counted().all();
+    }
+
+    int partitionsWithoutLeader() {
+        return counted().leaderless();
+    }
+
+    /// Those that another than the preferred replica leads, or none.
+    int partitionsNotLedAsPreferred() {
+        return counted().notPreferred();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the same image, not an equal one
+    private Partitions counted() {
+        TopicsImage topics = cluster.get().topics();
+        Partitions known = partitions;
+        if (known.topics() != topics) {
+            known = count(topics);
+            partitions = known;
+        }
+        return known;
+    }
+
+    private static Partitions count(TopicsImage topics) {
+        int all = 0;
+        int leaderless = 0;
+        int notPreferred = 0;
+        for (TopicImage topic : topics.byId().values()) {
+            Collection<PartitionRegistration> partitions = topic.partitions().values();
+            all += partitions.size();
+            for (PartitionRegistration partition : partitions) {
+                leaderless += partition.hasLeader() ? 0 : 1;
+                notPreferred += partition.leader() == partition.preferredLeader() ? 0 : 1;
+            }
+        }
+        return new Partitions(topics, all, leaderless, notPreferred);
+    }
+}

@@ -1,0 +1,119 @@
+package dev.odradek.broker.metadata.metrics;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.QueueLoad;
+import dev.odradek.base.time.Clock;
+import dev.odradek.controller.Controller;
+import dev.odradek.controller.ControllerMeters;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.Provenance;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/// What a controller tells: of the cluster, and of itself.
+public final class ControllerMetrics {
+    private static final String CONTROLLER = "kafka.controller:type=KafkaController,name=";
+    private static final String QUEUE = "kafka.controller:type=ControllerEventManager,name=";
+    private static final String BROKER = ",broker=*";
+
+    // Kafka's numbers for where a broker stands.
+    private static final int FENCED = 10;
+    private static final int CONTROLLED_SHUTDOWN = 20;
+    private static final int ACTIVE = 30;
+
+    private ControllerMetrics() {}
+
+    /// @param ignoresVoters whether the settings name voters, but the metadata log has its own
+    /// @param failures how often a part of the node failed to apply the metadata
+    /// @param highWatermark end of what is committed in the metadata log
+    /// @param queue how busy the controller is
+    public static void add(
+            Metrics metrics,
+            Controller controller,
+            LeaderElections elections,
+            BooleanSupplier ignoresVoters,
+            IntSupplier failures,
+            LongSupplier highWatermark,
+            QueueLoad queue,
+            Clock clock) {
+        addCluster(metrics, controller);
+        elections.addTo(metrics);
+        metrics.gauge(
+                CONTROLLER + "IgnoredStaticVoters", () -> ignoresVoters.getAsBoolean() ? 1 : 0);
+        metrics.gauge(CONTROLLER + "MetadataErrorCount", failures::getAsInt);
+
+        ControllerMeters meters = controller.meters();
+        metrics.gauge(CONTROLLER + "ActiveControllerCount", () -> controller.isActive() ? 1 : 0);
+        metrics.gauge(CONTROLLER + "NewActiveControllersCount", meters::leaders);
+        metrics.gauge(
+                CONTROLLER + "EventQueueOperationsStartedCount", meters.requests().waits()::count);
+        metrics.gauge(CONTROLLER + "EventQueueOperationsTimedOutCount", meters::refused);
+        metrics.gauge(CONTROLLER + "TimedOutBrokerHeartbeatCount", meters::refusedHeartbeats);
+        metrics.add(QUEUE + "EventQueueTimeMs", meters.requests().waits());
+        metrics.add(QUEUE + "EventQueueProcessingTimeMs", meters.requests().work());
+
+        metrics.gauge(QUEUE + "AvgIdleRatio", queue::idleShare);
+
+        metrics.gauge(CONTROLLER + "LastAppliedRecordOffset", () -> applied(controller).offset());
+        metrics.gauge(
+                CONTROLLER + "LastAppliedRecordTimestamp", () -> applied(controller).timestampMs());
+        // The active controller has applied what it is about to commit.
+        metrics.gauge(
+                CONTROLLER + "LastAppliedRecordLagMs",
+                () ->
+                        controller.isActive()
+                                ? 0L
+                                : clock.wallMs() - applied(controller).timestampMs());
+        metrics.gauge(
+                CONTROLLER + "LastCommittedRecordOffset", () -> highWatermark.getAsLong() - 1);
+        metrics.addAll(
+                CONTROLLER + "TimeSinceLastHeartbeatReceivedMs" + BROKER,
+                visitor ->
+                        controller
+                                .heartbeats()
+                                .forEach((broker, heardMs) ->
+                                        visitor.metric(
+                                                new Metric.Gauge(
+                                                        () -> clock.monotonicMs() - heardMs),
+                                                Integer.toString(broker))));
+    }
+
+    private static Provenance applied(Controller controller) {
+        return controller.committedImage().provenance();
+    }
+
+    private static void addCluster(Metrics metrics, Controller controller) {
+        var tally = new ClusterTally(controller::committedImage);
+        metrics.gauge(CONTROLLER + "ActiveBrokerCount", () -> tally.brokers(b -> !b.fenced()));
+        metrics.gauge(
+                CONTROLLER + "FencedBrokerCount", () -> tally.brokers(BrokerRegistration::fenced));
+        metrics.gauge(
+                CONTROLLER + "ControlledShutdownBrokerCount",
+                () -> tally.brokers(BrokerRegistration::inControlledShutdown));
+        metrics.gauge(CONTROLLER + "GlobalTopicCount", tally::topics);
+        metrics.gauge(CONTROLLER + "GlobalPartitionCount", tally::partitions);
+        metrics.gauge(CONTROLLER + "OfflinePartitionsCount", tally::partitionsWithoutLeader);
+        metrics.gauge(
+                CONTROLLER + "PreferredReplicaImbalanceCount", tally::partitionsNotLedAsPreferred);
+        metrics.addAll(
+                CONTROLLER + "BrokerRegistrationState" + BROKER,
+                visitor -> {
+                    ClusterImage image = controller.committedImage();
+                    for (BrokerRegistration broker : image.brokers().values()) {
+                        visitor.metric(
+                                new Metric.Gauge(() -> standing(broker)),
+                                Integer.toString(broker.id()));
+                    }
+                });
+    }
+
+    private static int standing(BrokerRegistration broker) {
+        if (broker.fenced()) {
+            return FENCED;
+        }
+        return broker.inControlledShutdown() ? CONTROLLED_SHUTDOWN : ACTIVE;
+    }
+}

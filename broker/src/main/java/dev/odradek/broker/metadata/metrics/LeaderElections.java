@@ -1,0 +1,53 @@
+package dev.odradek.broker.metadata.metrics;
+
+import dev.odradek.base.measure.Meter;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LeaderRecoveryState;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicChange;
+
+/// Counts the elections that an operator has to know of: those that may have lost records, and
+/// those of a replica that was not in sync but had all that was committed (KIP-966).
+public final class LeaderElections implements MetadataPublisher.Subscriber {
+    private final Meter unclean;
+    private final Meter eligible;
+
+    public LeaderElections(Clock clock) {
+        unclean = new Meter("elections", clock);
+        eligible = new Meter("elections", clock);
+    }
+
+    @Override
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        for (TopicChange topic : delta.topics().changed()) {
+            topic.partitions()
+                    .forEach((id, now) -> {
+                        PartitionRegistration was = topic.partitionBefore(id);
+                        if (was != null
+                                && now.hasLeader()
+                                && now.leaderEpoch() != was.leaderEpoch()) {
+                            count(was, now);
+                        }
+                    });
+        }
+    }
+
+    private void count(PartitionRegistration was, PartitionRegistration now) {
+        if (now.leaderRecoveryState() == LeaderRecoveryState.RECOVERING
+                && was.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
+            unclean.mark(1);
+        } else if (was.elr().contains(now.leader())) {
+            eligible.mark(1);
+        }
+    }
+
+    void addTo(Metrics metrics) {
+        String type = "kafka.controller:type=ControllerStats,name=";
+        metrics.add(type + "UncleanLeaderElectionsPerSec", unclean);
+        metrics.add(type + "ElectionFromEligibleLeaderReplicasPerSec", eligible);
+    }
+}

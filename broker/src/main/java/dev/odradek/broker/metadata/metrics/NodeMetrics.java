@@ -1,0 +1,138 @@
+package dev.odradek.broker.metadata.metrics;
+
+import dev.odradek.base.measure.DiskWork;
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.QueueLoad;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.metadata.MeasuredListener;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.VersionRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// What a node tells of itself as a whole: its version, the features it knows, the metadata it has
+/// applied, the disk's work.
+public final class NodeMetrics {
+    private static final String LOADER = "kafka.server:type=MetadataLoader,name=";
+
+    private final Metrics metrics;
+    private final Supplier<ClusterImage> cluster;
+    private final Clock clock;
+
+    /// @param cluster what this node has applied
+    public NodeMetrics(Metrics metrics, Supplier<ClusterImage> cluster, Clock clock) {
+        this.metrics = metrics;
+        this.cluster = cluster;
+        this.clock = clock;
+    }
+
+    /// @param role `KafkaServer` or `ControllerServer`
+    public void addRole(String role, String clusterId) {
+        String type = "kafka.server:type=" + role + ",name=";
+        metrics.gauge(type + "ClusterId", () -> clusterId);
+        metrics.gauge(type + "yammer-metrics-count", metrics::count);
+        if (DiskWork.isKnown()) {
+            metrics.gauge(type + "linux-disk-read-bytes", DiskWork.READ::bytes);
+            metrics.gauge(type + "linux-disk-write-bytes", DiskWork.WRITTEN::bytes);
+        }
+    }
+
+    /// @param startMs when the node started; metrics are added much later, on the first read
+    public void addVersion(int nodeId, String version, String commit, long startMs) {
+        String type = "kafka.server:type=app-info";
+        String id = Integer.toString(nodeId);
+        metrics.add(
+                type + ",id=" + id,
+                info("Version", version, "StartTimeMs", startMs, "CommitId", commit));
+        var named = info("version", version, "start-time-ms", startMs, "commit-id", commit);
+        metrics.add(type, named);
+        metrics.add(type + ",client-id=" + id, named);
+    }
+
+    private static Metric info(
+            String versionKey,
+            String version,
+            String startKey,
+            long startMs,
+            String commitKey,
+            String commit) {
+        Map<String, Supplier<?>> values = new LinkedHashMap<>();
+        values.put(startKey, () -> startMs);
+        values.put(commitKey, () -> commit);
+        values.put(versionKey, () -> version);
+        return new Metric.Group(values);
+    }
+
+    /// @param supported the features that this node knows
+    /// @param kraftVersion the finalized one, which the quorum keeps
+    public void addFeatures(Map<String, VersionRange> supported, IntSupplier kraftVersion) {
+        supported.forEach((feature, range) -> {
+            Map<String, Supplier<?>> values = new LinkedHashMap<>();
+            values.put("maximum-supported-level", range::max);
+            values.put("minimum-supported-level", range::min);
+            metrics.add(
+                    "kafka.server:type=node-metrics,feature-name=" + feature.replace('.', '-'),
+                    new Metric.Group(values));
+            Supplier<Short> level =
+                    feature.equals("kraft.version")
+                            ? () -> (short) kraftVersion.getAsInt()
+                            : () -> levels().getOrDefault(feature, (short) 0);
+            metrics.gauge(LOADER + "FinalizedLevel,featureName=" + camelCase(feature), level);
+        });
+        metrics.gauge(
+                LOADER + "CurrentMetadataVersion",
+                () -> (int) levels().getOrDefault("metadata.version", (short) 0));
+    }
+
+    private Map<String, Short> levels() {
+        return cluster.get().features().finalizedLevels();
+    }
+
+    /// `metadata.version` becomes `metadataVersion`.
+    private static String camelCase(String feature) {
+        var words = List.of(feature.split("\\."));
+        var name = new StringBuilder(words.getFirst());
+        for (String word : words.subList(1, words.size())) {
+            name.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
+        }
+        return name.toString();
+    }
+
+    /// @param controllerId the active controller, -1 while none is known
+    /// @param ignoresVoters whether the settings name voters, but the metadata log has its own
+    /// @param follower measures what comes from the log
+    /// @param queue how busy the one is on which the node applies it
+    public void addMetadata(
+            IntSupplier controllerId,
+            BooleanSupplier ignoresVoters,
+            MetadataPublisher publisher,
+            MeasuredListener follower,
+            QueueLoad queue) {
+        String batches = "kafka.server:type=BrokerMetadataListener,name=MetadataBatch";
+        metrics.add(batches + "ProcessingTimeUs", follower.batchMicros());
+        metrics.add(batches + "Sizes", follower.batchRecords());
+        metrics.gauge(LOADER + "AvgIdleRatio", queue::idleShare);
+        metrics.gauge(LOADER + "HandleLoadSnapshotCount", publisher::snapshotsRead);
+        metrics.add(
+                "kafka.server:type=kafka-metrics-count",
+                new Metric.Group(Map.of("count", metrics::count)));
+        metrics.gauge(LOADER + "CurrentControllerId", controllerId::getAsInt);
+        Map<String, Supplier<?>> values = new LinkedHashMap<>();
+        values.put("last-applied-record-offset", () -> cluster.get().provenance().offset());
+        values.put("last-applied-record-timestamp", () -> cluster.get().provenance().timestampMs());
+        values.put(
+                "last-applied-record-lag-ms",
+                () -> clock.wallMs() - cluster.get().provenance().timestampMs());
+        values.put("metadata-apply-error-count", publisher::failures);
+        // A record that cannot be read ends the node.
+        values.put("metadata-load-error-count", () -> 0);
+        values.put("ignored-static-voters", () -> ignoresVoters.getAsBoolean() ? 1 : 0);
+        metrics.add("kafka.server:type=broker-metadata-metrics", new Metric.Group(values));
+    }
+}

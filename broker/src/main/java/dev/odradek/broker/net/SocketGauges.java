@@ -1,0 +1,207 @@
+package dev.odradek.broker.net;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.measure.Tally;
+import dev.odradek.broker.net.loop.LoopWork;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// What connections tell, under the names of Kafka's `socket-server-metrics`. Kafka's class for
+/// them was written for clients: what it calls requests are the frames that were sent, which a
+/// broker's answers are, and responses are those that came.
+final class SocketGauges {
+    private static final String TYPE = "kafka.server:type=socket-server-metrics";
+
+    private SocketGauges() {}
+
+    /// A listener has an MBean for each event loop that serves it.
+    ///
+    /// @param networkThreads MBeans with lower numbers exist for every listener, as in Kafka
+    static void add(Metrics metrics, NetworkServer server, int networkThreads) {
+        NetworkMeters meters = server.meters();
+        var node = new LinkedHashMap<String, Supplier<?>>();
+        // A request that finds no memory waits without any event loop.
+        node.put("MemoryPoolDepletedTimeTotal", () -> 0.0);
+        node.put("MemoryPoolAvgDepletedPercent", () -> 0.0);
+        node.put(
+                "broker-connection-accept-rate",
+                () ->
+                        meters.listeners().values().stream()
+                                .mapToDouble(listener -> acceptRate(meters, listener.arrivals()))
+                                .sum());
+        metrics.add(TYPE, new Metric.Group(node));
+        meters.listeners()
+                .forEach((name, listener) -> {
+                    metrics.add(TYPE + ",listener=" + name, arrivals(meters, listener.arrivals()));
+                    for (int loop = 0; loop < meters.loops(); loop++) {
+                        if (loop >= networkThreads && !listener.loops().contains(loop)) {
+                            continue;
+                        }
+                        metrics.add(
+                                TYPE + ",listener=" + name + ",networkProcessor=" + loop,
+                                connections(
+                                        meters, listener.traffic().get(loop), meters.work(loop)));
+                    }
+                });
+        metrics.addAll(
+                TYPE
+                        + ",clientSoftwareName=*,clientSoftwareVersion=*,listener=*,networkProcessor=*",
+                visitor -> {
+                    for (String listener : meters.listeners().keySet()) {
+                        for (int i = 0; i < meters.loops(); i++) {
+                            String loop = String.valueOf(i);
+                            server.clients(listener, i)
+                                    .forEach((client, count) ->
+                                            visitor.metric(
+                                                    count(count),
+                                                    client.name(),
+                                                    client.version(),
+                                                    listener,
+                                                    loop));
+                        }
+                    }
+                });
+    }
+
+    /// The HTTP port appears as one more listener, so that existing alerts cover it. Names of real
+    /// listeners are in upper case.
+    static void addHttp(Metrics metrics, NetworkMeters meters, HttpMeters http) {
+        var values = new LinkedHashMap<String, Supplier<?>>();
+        meter(
+                values,
+                "successful-authentication",
+                meters,
+                http.traffic(),
+                ConnectionTraffic.LOGINS);
+        meter(
+                values,
+                "failed-authentication",
+                meters,
+                http.traffic(),
+                ConnectionTraffic.FAILED_LOGINS);
+        metrics.add(TYPE + ",listener=http,networkProcessor=0", new Metric.Group(values));
+    }
+
+    private static Metric count(int connections) {
+        return new Metric.Group(Map.of("connections", () -> (double) connections));
+    }
+
+    private static double acceptRate(NetworkMeters meters, Tally<Arrivals> arrivals) {
+        return arrivals.rate(Arrivals.ACCEPTED, meters.nanoTime());
+    }
+
+    private static Metric arrivals(NetworkMeters meters, Tally<Arrivals> arrivals) {
+        var values = new LinkedHashMap<String, Supplier<?>>();
+        values.put("connection-accept-rate", () -> acceptRate(meters, arrivals));
+        values.put(
+                "connection-accept-throttle-time",
+                () -> average(arrivals, Arrivals.WAIT_MS, Arrivals.WAITS));
+        values.put(
+                "ip-connection-accept-throttle-time",
+                () -> average(arrivals, Arrivals.WAIT_OF_IP_MS, Arrivals.WAITS_OF_IP));
+        return new Metric.Group(values);
+    }
+
+    private static Metric connections(
+            NetworkMeters meters, Tally<ConnectionTraffic> traffic, Tally<LoopWork> work) {
+        var values = new LinkedHashMap<String, Supplier<?>>();
+        values.put(
+                "connection-count",
+                () ->
+                        (double) traffic.total(ConnectionTraffic.OPENED)
+                                - traffic.total(ConnectionTraffic.CLOSED));
+        meter(values, "connection-creation", meters, traffic, ConnectionTraffic.OPENED);
+        meter(values, "connection-close", meters, traffic, ConnectionTraffic.CLOSED);
+        meter(values, "response", meters, traffic, ConnectionTraffic.REQUESTS);
+        meter(values, "incoming-byte", meters, traffic, ConnectionTraffic.REQUEST_BYTES);
+        meter(values, "request", meters, traffic, ConnectionTraffic.ANSWERS);
+        meter(values, "outgoing-byte", meters, traffic, ConnectionTraffic.ANSWER_BYTES);
+        values.put(
+                "request-size-avg",
+                () -> average(traffic, ConnectionTraffic.ANSWER_BYTES, ConnectionTraffic.ANSWERS));
+        values.put("request-size-max", () -> highest(traffic, ConnectionTraffic.ANSWER_BYTES));
+        values.put(
+                "network-io-total",
+                () ->
+                        (double) traffic.total(ConnectionTraffic.REQUESTS)
+                                + traffic.total(ConnectionTraffic.ANSWERS));
+        values.put(
+                "network-io-rate",
+                () ->
+                        traffic.rate(ConnectionTraffic.REQUESTS, meters.nanoTime())
+                                + traffic.rate(ConnectionTraffic.ANSWERS, meters.nanoTime()));
+        meter(values, "successful-authentication", meters, traffic, ConnectionTraffic.LOGINS);
+        values.put(
+                "successful-authentication-no-reauth-total",
+                () -> (double) traffic.total(ConnectionTraffic.LAST_LOGINS));
+        meter(values, "failed-authentication", meters, traffic, ConnectionTraffic.FAILED_LOGINS);
+        meter(
+                values,
+                "successful-reauthentication",
+                meters,
+                traffic,
+                ConnectionTraffic.REPEATED_LOGINS);
+        meter(
+                values,
+                "failed-reauthentication",
+                meters,
+                traffic,
+                ConnectionTraffic.FAILED_REPEATED_LOGINS);
+        values.put(
+                "reauthentication-latency-avg",
+                () ->
+                        average(
+                                traffic,
+                                ConnectionTraffic.REPEATED_LOGIN_MS,
+                                ConnectionTraffic.REPEATED_LOGINS));
+        values.put(
+                "reauthentication-latency-max",
+                () -> highest(traffic, ConnectionTraffic.REPEATED_LOGIN_MS));
+        values.put(
+                "expired-connections-killed-count",
+                () -> (double) traffic.total(ConnectionTraffic.EXPIRED));
+        addLoop(values, meters, work);
+        return new Metric.Group(values);
+    }
+
+    /// How busy the event loop is, with all listeners.
+    private static void addLoop(
+            Map<String, Supplier<?>> values, NetworkMeters meters, Tally<LoopWork> work) {
+        meter(values, "select", meters, work, LoopWork.TURNS);
+        time(values, "io", meters, work, LoopWork.BUSY_NANOS);
+        time(values, "io-wait", meters, work, LoopWork.IDLE_NANOS);
+    }
+
+    private static void time(
+            Map<String, Supplier<?>> values,
+            String name,
+            NetworkMeters meters,
+            Tally<LoopWork> work,
+            LoopWork nanos) {
+        values.put(name + "-ratio", () -> work.rate(nanos, meters.nanoTime()) / 1e9);
+        values.put(name + "-time-ns-total", () -> (double) work.total(nanos));
+        values.put(name + "-time-ns-avg", () -> average(work, nanos, LoopWork.TURNS));
+    }
+
+    private static <C extends Enum<C>> void meter(
+            Map<String, Supplier<?>> values,
+            String name,
+            NetworkMeters meters,
+            Tally<C> tally,
+            C counter) {
+        values.put(name + "-rate", () -> tally.rate(counter, meters.nanoTime()));
+        values.put(name + "-total", () -> (double) tally.total(counter));
+    }
+
+    /// Of the last half minute; no number where there was nothing, as in Kafka.
+    private static <C extends Enum<C>> double average(Tally<C> tally, C sum, C count) {
+        return (double) tally.recent(sum) / tally.recent(count);
+    }
+
+    private static <C extends Enum<C>> double highest(Tally<C> tally, C counter) {
+        long highest = tally.highest(counter);
+        return highest == 0 ? Double.NaN : highest;
+    }
+}

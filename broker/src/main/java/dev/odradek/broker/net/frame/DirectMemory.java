@@ -1,0 +1,66 @@
+package dev.odradek.broker.net.frame;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.internal.PlatformDependent;
+
+/// Divides the JVM's direct memory (`-XX:MaxDirectMemorySize`, by default the size of the heap). At
+/// that limit the JDK collects the whole heap and sleeps on the allocating thread, so the budgets
+/// together stay below it.
+///
+/// | part | use |
+/// | --- | --- |
+/// | 1/2 | requests ([FrameBudget]) |
+/// | 1/8 | responses (`ResponseBudget`) |
+/// | the rest | a few KiB for each busy connection, one request above the budget, the allocator |
+public final class DirectMemory {
+    private static final long LIMIT_BYTES = PlatformDependent.maxDirectMemory();
+    private static final long CHUNK_BYTES =
+            (long) PooledByteBufAllocator.defaultPageSize()
+                    << PooledByteBufAllocator.defaultMaxOrder();
+
+    /// Estimate of the memory for one more entry in each of a thread's caches that are in use.
+    private static final int CACHE_ENTRY_BYTES = 64 * 1024;
+
+    private static final int CACHE_ENTRIES_MIN = 4;
+
+    private DirectMemory() {}
+
+    public static long requestBytes() {
+        return LIMIT_BYTES / 2;
+    }
+
+    public static long responseBytes() {
+        return LIMIT_BYTES / 8;
+    }
+
+    /// The largest buffer that is worth trying to allocate.
+    static long bufferBytesMax() {
+        return LIMIT_BYTES / 4 * 3;
+    }
+
+    /// The memory that a buffer takes from the allocator, at most. A pooled buffer is rounded up to
+    /// its size class, and only powers of two fill a chunk without a remainder.
+    public static long footprint(long bufferBytes) {
+        return bufferBytes <= 1 || bufferBytes > CHUNK_BYTES
+                ? bufferBytes
+                : Long.highestOneBit(bufferBytes - 1) << 1;
+    }
+
+    /// Creates the allocator for `loops` event loops. An arena keeps one chunk once it was used,
+    /// and each thread caches released buffers. With many loops, arenas are shared and the caches
+    /// are smaller, so that they take about an eighth and a sixteenth of the limit.
+    public static ByteBufAllocator allocator(int loops) {
+        long cacheEntries =
+                Math.max(CACHE_ENTRIES_MIN, LIMIT_BYTES / 16 / loops / CACHE_ENTRY_BYTES);
+        return new PooledByteBufAllocator(
+                true,
+                0,
+                Math.clamp(LIMIT_BYTES / 8 / CHUNK_BYTES, 1, loops),
+                PooledByteBufAllocator.defaultPageSize(),
+                PooledByteBufAllocator.defaultMaxOrder(),
+                Math.clamp(cacheEntries, 0, PooledByteBufAllocator.defaultSmallCacheSize()),
+                Math.clamp(cacheEntries, 0, PooledByteBufAllocator.defaultNormalCacheSize()),
+                false);
+    }
+}

@@ -1,0 +1,348 @@
+package dev.odradek.broker.net.frame;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.net.frame.FrameBudget.Reservation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/// Cuts the bytes of a connection into frames: an int32 length, then as many bytes.
+///
+/// ```
+/// nothing buffered --read--> whole frames: handed on as slices of what was read
+///                     \----> a beginning: moved to a buffer of its own, into which the kernel
+///                            then writes the rest; grown as bytes arrive until it fits the frame
+/// ```
+///
+/// A frame is always one contiguous buffer. The buffer is at most four times what has arrived in
+/// it, or as large as the connection's previous frame, unless [FrameBudget] has only a whole
+/// reservation to give. While there is no memory, the connection is not read.
+@OwnedBy("the connection's event loop")
+public final class FrameAssembler extends ChannelInboundHandlerAdapter {
+    /// What a beginning gets at least.
+    private static final int BUFFER_BYTES_MIN = 1024;
+
+    /// How much larger than what has arrived a buffer may be.
+    private static final int GROWTH = 4;
+
+    /// Frames up to here are provided for when a client has sent such a one before.
+    public static final int PROVEN_BYTES_MAX = 2 * 1024 * 1024;
+
+    private static final int LENGTH_AND_KEY_BYTES = Integer.BYTES + Short.BYTES;
+
+    private final Clock clock;
+    private final FrameBudget.Share share;
+    private final ReadGate gate;
+    private final FrameSink sink;
+    private final int provenBytesMax;
+    private final SenderProgress progress = new SenderProgress();
+    private int frameBytesMax;
+
+    /// Bytes that are not handed on yet; the reader index is at a length.
+    private @Nullable ByteBuf input;
+
+    /// Bytes that follow `input` in buffers of their own, such as decrypted TLS records.
+    private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(1);
+
+    /// The memory of `input`, if that is a buffer allocated here.
+    private @Nullable Reservation reservation;
+
+    private boolean hasLeft;
+    private boolean ended;
+    private int provenBytes;
+    private long lastReadNanos;
+
+    /// @param frameBytesMax longest frame that is accepted
+    /// @param provenBytesMax up to here a frame gets all its room at once when one as long has come
+    ///   before
+    public FrameAssembler(
+            Clock clock,
+            FrameBudget.Share share,
+            ReadGate gate,
+            FrameSink sink,
+            int frameBytesMax,
+            int provenBytesMax) {
+        this.clock = clock;
+        this.share = share;
+        this.gate = gate;
+        this.sink = sink;
+        this.frameBytesMax = frameBytesMax;
+        this.provenBytesMax = provenBytesMax;
+        this.lastReadNanos = clock.nanoTime();
+    }
+
+    /// Sets another longest frame, as authentication does when it succeeds.
+    public void frameBytesMax(int bytes) {
+        frameBytesMax = bytes;
+    }
+
+    public long lastReadNanos() {
+        return lastReadNanos;
+    }
+
+    /// The buffer that the next read should fill: the one that waits for more, or null.
+    @Nullable ByteBuf wanting() {
+        return reservation != null && input != null && input.isWritable() && backlog.isEmpty()
+                ? input
+                : null;
+    }
+
+    /// Counts bytes that were read from the socket.
+    void received(int bytes) {
+        progress.received(bytes);
+    }
+
+    /// Whether any connection waits for memory.
+    public boolean isMemoryShort() {
+        return share.isMemoryShort();
+    }
+
+    /// Whether the connection's requests have more memory than every connection may have.
+    public boolean holdsMemory() {
+        return (reservation != null && reservation.frameClass() != null) || share.holdsMemory();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // whether it is that very buffer, whatever is in it
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        var read = (ByteBuf) message;
+        lastReadNanos = clock.nanoTime();
+        if (ended || input == read) {
+            read.release(); // the reference that wanting() was retained with
+        } else if (input == null && backlog.isEmpty()) {
+            input = read;
+        } else {
+            backlog.add(read);
+        }
+        drain(context.alloc());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        // A producer with acks=0 may close right after its last request. Those that have arrived
+        // are in memory already, and do not wait for the budget.
+        hasLeft = true;
+        share.end();
+        gate.lift(ReadGate.Hold.MEMORY);
+        drain(context.alloc());
+        end();
+        context.fireChannelInactive();
+    }
+
+    /// Goes on after the gate was closed for `heldNanos`.
+    public void resume(ByteBufAllocator allocator, long heldNanos) {
+        // Requests that have arrived meanwhile did not wait for this node, but for their quota or
+        // for those before them.
+        lastReadNanos += heldNanos;
+        if (reservation != null) {
+            progress.restart(clock.nanoTime());
+        }
+        drain(allocator);
+    }
+
+    /// Checks that an incomplete request still grows. Time in which the connection was not read
+    /// does not count.
+    ///
+    /// @return the reason to close the connection, or null
+    public @Nullable String complaint(long nowNanos) {
+        if (reservation == null || !gate.isOpen()) {
+            progress.restart(nowNanos);
+            return null;
+        }
+        progress.check(nowNanos);
+        if (progress.isStalled(nowNanos)) {
+            return "its incomplete request grew by less than %d bytes in %d s"
+                    .formatted(SenderProgress.STEP_BYTES, SenderProgress.STEP_SECONDS);
+        }
+        if (progress.isSilent(nowNanos) && reservation.frameClass() != null && isMemoryShort()) {
+            return "it sent nothing for %d s, and other requests wait for the memory that it holds"
+                    .formatted(SenderProgress.SILENT_SECONDS);
+        }
+        return null;
+    }
+
+    /// Forgets what has arrived; nothing is handed on any more.
+    void end() {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        if (input != null) {
+            input.release();
+            input = null;
+        }
+        backlog.forEach(ByteBuf::release);
+        backlog.clear();
+        share.end();
+        release(takeReservation());
+    }
+
+    private void drain(ByteBufAllocator allocator) {
+        while (gate.isOpen()) {
+            if (input == null) {
+                input = backlog.poll();
+            }
+            ByteBuf from = input;
+            if (from == null || !advance(allocator, from)) {
+                return;
+            }
+        }
+    }
+
+    /// Hands on one frame, or moves bytes of the backlog into the incomplete one.
+    ///
+    /// @return false if nothing more can be done now
+    private boolean advance(ByteBufAllocator allocator, ByteBuf from) {
+        int arrived = from.readableBytes();
+        if (arrived == 0) {
+            from.release();
+            input = null;
+            return true;
+        }
+        int neededBytes = BUFFER_BYTES_MIN;
+        if (arrived >= Integer.BYTES) {
+            int length = from.getInt(from.readerIndex());
+            if (length < 0 || length > frameBytesMax) {
+                rejectLength(length);
+                return false;
+            }
+            if (arrived - Integer.BYTES >= length) {
+                return handOn(from, length);
+            }
+            neededBytes = Math.clamp((long) Integer.BYTES + length, 0, Integer.MAX_VALUE);
+        }
+        ByteBuf room =
+                reservation != null && from.isWritable()
+                        ? from
+                        : grow(allocator, from, neededBytes);
+        return room != null && fill(room);
+    }
+
+    private boolean handOn(ByteBuf from, int length) {
+        Reservation memory = takeReservation();
+        if (memory == null && length > FrameBudget.FREE_BYTES) {
+            // It came in one read. It needs no buffer, but must not be started above the budget.
+            memory = reserve(from, Integer.BYTES + length, Integer.BYTES + length);
+            if (memory == null) {
+                return false;
+            }
+        }
+        from.skipBytes(Integer.BYTES);
+        ByteBuf frame;
+        if (from.readableBytes() == length) {
+            frame = from;
+            input = null;
+        } else {
+            frame = from.readRetainedSlice(length);
+        }
+        provenBytes = Math.min(Integer.BYTES + length, provenBytesMax);
+        try {
+            sink.onFrame(frame, lastReadNanos);
+        } finally {
+            // Only now that the sink has charged the frame, or a waiting request would take its
+            // place too early.
+            release(memory);
+        }
+        return true;
+    }
+
+    private void rejectLength(int length) {
+        String what =
+                length < 0
+                        ? "a request announces " + length + " bytes"
+                        : "a request announces " + length + " bytes, more than " + frameBytesMax;
+        end();
+        sink.onBroken(CloseReason.FRAME_SIZE, what + FrameHint.of(length));
+    }
+
+    /// Moves the beginning of a frame into a larger buffer.
+    ///
+    /// @return null if there is no memory for it
+    private @Nullable ByteBuf grow(ByteBufAllocator allocator, ByteBuf beginning, int neededBytes) {
+        int wantedBytes = (int) Math.min(neededBytes, allowedBytes(beginning.readableBytes()));
+        Reservation larger =
+                wantedBytes <= FrameBudget.FREE_BYTES
+                        ? share.reserveFree(wantedBytes)
+                        : reserve(beginning, neededBytes, wantedBytes);
+        if (larger == null) {
+            return null;
+        }
+        Reservation smaller = reservation;
+        reservation = larger;
+        try {
+            if (larger.bufferBytes() > DirectMemory.bufferBytesMax()) {
+                rejectOversized(neededBytes);
+                return null;
+            }
+            if (smaller == null) {
+                progress.restart(lastReadNanos);
+            }
+            ByteBuf buffer = allocator.directBuffer(larger.bufferBytes(), larger.bufferBytes());
+            input = buffer.writeBytes(beginning);
+            beginning.release();
+            return buffer;
+        } finally {
+            release(smaller);
+        }
+    }
+
+    private long allowedBytes(int arrived) {
+        // The class of a request, and so its reservation, depends on its API key.
+        return arrived < LENGTH_AND_KEY_BYTES
+                ? BUFFER_BYTES_MIN
+                : Math.max((long) GROWTH * arrived, Math.max(provenBytes, BUFFER_BYTES_MIN));
+    }
+
+    private @Nullable Reservation reserve(ByteBuf frame, int neededBytes, int wantedBytes) {
+        if (hasLeft) {
+            long arrived =
+                    frame.readableBytes()
+                            + backlog.stream().mapToLong(ByteBuf::readableBytes).sum();
+            return arrived < neededBytes ? null : share.reserveFree(neededBytes);
+        }
+        short apiKey = frame.getShort(frame.readerIndex() + Integer.BYTES);
+        Reservation granted = share.reserve(apiKey, neededBytes, wantedBytes);
+        if (granted == null) {
+            gate.hold(ReadGate.Hold.MEMORY);
+        }
+        return granted;
+    }
+
+    private void rejectOversized(int frameBytes) {
+        end();
+        sink.onBroken(
+                CloseReason.MEMORY,
+                "a request of %d bytes does not fit the direct memory; raise -XX:MaxDirectMemorySize"
+                        .formatted(frameBytes));
+    }
+
+    /// @return false if the backlog is empty
+    private boolean fill(ByteBuf room) {
+        ByteBuf next = backlog.peek();
+        if (next == null) {
+            return false;
+        }
+        room.writeBytes(next, Math.min(room.writableBytes(), next.readableBytes()));
+        if (!next.isReadable()) {
+            backlog.remove().release();
+        }
+        return true;
+    }
+
+    private @Nullable Reservation takeReservation() {
+        Reservation taken = reservation;
+        reservation = null;
+        return taken;
+    }
+
+    private void release(@Nullable Reservation memory) {
+        if (memory != null) {
+            share.release(memory);
+        }
+    }
+}

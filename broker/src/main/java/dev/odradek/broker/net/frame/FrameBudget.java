@@ -1,0 +1,316 @@
+package dev.odradek.broker.net.frame;
+
+import dev.odradek.base.check.Invariant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory of all requests together: those that are arriving and those that are being
+/// processed.
+///
+/// ```
+/// | CLUSTER | FETCH | SMALL | MEDIUM | LARGE |        shared by all classes        |
+/// ```
+///
+/// - Each [FrameClass] has a reserve of its own and borrows the rest from the shared part.
+/// - A *partial* reservation covers the beginning of a request, so that an announced length costs
+///   nothing. Partial reservations may take a quarter of the budget. Beyond that a request needs a
+///   *whole* reservation, with which it can finish, or it waits for one in the queue of its class.
+/// - A class without a whole reservation always gets one, even above the limit. Therefore
+///   half-received requests cannot deadlock, and no class starves.
+///
+/// Thread-safe. The counters are atomic. The monitor guards the queues; it is a leaf, and is taken
+/// only while a request waits.
+public final class FrameBudget {
+    /// Buffers up to this size never wait. Most requests other than Produce fit.
+    public static final int FREE_BYTES = 4 * 1024;
+
+    private static final int PARTIAL_DIVISOR = 4;
+
+    private final long limitBytes;
+    private final long sharedBytes;
+    private final List<Account> accounts = new ArrayList<>();
+    private final AtomicLong freeBufferBytes = new AtomicLong();
+    private volatile int waitingCount;
+
+    /// Memory for one buffer.
+    ///
+    /// @param frameClass null for a buffer outside the classes, which never waits
+    /// @param isWhole whether the buffer can hold the whole request
+    record Reservation(@Nullable FrameClass frameClass, int bufferBytes, boolean isWhole) {}
+
+    public FrameBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+        long shared = limitBytes;
+        for (FrameClass frameClass : FrameClass.values()) {
+            var account = new Account(frameClass.reservedBytes(limitBytes));
+            accounts.add(account);
+            shared -= account.reservedBytes;
+        }
+        this.sharedBytes = shared;
+    }
+
+    public long usedBytes() {
+        long used = freeBufferBytes.get();
+        for (Account account : accounts) {
+            used += account.usedBytes();
+        }
+        return used;
+    }
+
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /// The number of connections that wait for memory.
+    public int waitingCount() {
+        return waitingCount;
+    }
+
+    /// Creates the share of a connection.
+    ///
+    /// @param onGranted called from any thread when the connection's wait has ended
+    public Share share(FrameClass.Origin origin, Runnable onGranted) {
+        return new Share(origin, onGranted);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the accounts are in the order of the classes
+    private Account account(FrameClass frameClass) {
+        return accounts.get(frameClass.ordinal());
+    }
+
+    private AtomicLong counter(Reservation reservation) {
+        FrameClass frameClass = reservation.frameClass();
+        if (frameClass == null) {
+            return freeBufferBytes;
+        }
+        Account account = account(frameClass);
+        return reservation.isWhole() ? account.wholeBytes : account.partialBytes;
+    }
+
+    /// Adds first and checks afterwards, so that concurrent callers cannot exceed the limit. The
+    /// caller subtracts the bytes again if they do not fit.
+    private boolean addAndCheck(Account account, Reservation wanted) {
+        long before = counter(wanted).getAndAdd(charge(wanted));
+        if (wanted.isWhole() && before == 0) {
+            return true;
+        }
+        if (!wanted.isWhole() && exceedsPartialLimit()) {
+            return false;
+        }
+        return account.usedBytes() <= account.reservedBytes || borrowedBytes() <= sharedBytes;
+    }
+
+    private boolean exceedsPartialLimit() {
+        long partial = 0;
+        for (Account account : accounts) {
+            partial += account.partialBytes.get();
+        }
+        return partial > limitBytes / PARTIAL_DIVISOR;
+    }
+
+    private long borrowedBytes() {
+        long borrowed = 0;
+        for (Account account : accounts) {
+            borrowed += Math.max(0, account.usedBytes() - account.reservedBytes);
+        }
+        return borrowed;
+    }
+
+    /// Takes memory without waiting, unless older requests of the class wait for it.
+    private boolean tryTake(Account account, Reservation wanted) {
+        if (wanted.isWhole() && account.hasWaiting) {
+            return false;
+        }
+        if (addAndCheck(account, wanted)) {
+            return true;
+        }
+        release(wanted);
+        return false;
+    }
+
+    private void release(Reservation reservation) {
+        subtract(counter(reservation), charge(reservation));
+    }
+
+    private void subtract(AtomicLong counter, long bytes) {
+        long left = counter.addAndGet(-bytes);
+        Invariant.check(left >= 0, "request memory fell to %d bytes", left);
+        if (waitingCount > 0) {
+            grant();
+        }
+    }
+
+    private synchronized void enqueue(Account account, Waiter waiter) {
+        account.waiting.add(waiter);
+        // Published before the counters are read: a concurrent release is seen here, or sees this.
+        publishWaiting();
+        grant();
+    }
+
+    /// @return false if the waiter has been granted its memory
+    private synchronized boolean dequeue(Waiter waiter) {
+        boolean wasWaiting = waiter.account.waiting.remove(waiter);
+        publishWaiting();
+        grant();
+        return wasWaiting;
+    }
+
+    private synchronized void grant() {
+        for (Account account : accounts) {
+            while (!account.waiting.isEmpty()) {
+                Waiter first = account.waiting.getFirst();
+                if (!addAndCheck(account, first.wanted)) {
+                    account.wholeBytes.addAndGet(-charge(first.wanted));
+                    break;
+                }
+                account.waiting.removeFirst();
+                first.isGranted = true;
+                first.onGranted.run();
+            }
+        }
+        publishWaiting();
+    }
+
+    private void publishWaiting() {
+        int count = 0;
+        for (Account account : accounts) {
+            account.hasWaiting = !account.waiting.isEmpty();
+            count += account.waiting.size();
+        }
+        waitingCount = count;
+    }
+
+    private static long charge(Reservation reservation) {
+        return DirectMemory.footprint(reservation.bufferBytes());
+    }
+
+    /// The memory and the queue of one class.
+    private static final class Account {
+        final long reservedBytes;
+        final AtomicLong partialBytes = new AtomicLong();
+        final AtomicLong wholeBytes = new AtomicLong();
+        final SequencedSet<Waiter> waiting = new LinkedHashSet<>();
+        volatile boolean hasWaiting;
+
+        Account(long reservedBytes) {
+            this.reservedBytes = reservedBytes;
+        }
+
+        long usedBytes() {
+            return partialBytes.get() + wholeBytes.get();
+        }
+    }
+
+    private static final class Waiter {
+        final Account account;
+        final Reservation wanted;
+        final Runnable onGranted;
+        volatile boolean isGranted;
+
+        Waiter(Account account, Reservation wanted, Runnable onGranted) {
+            this.account = account;
+            this.wanted = wanted;
+            this.onGranted = onGranted;
+        }
+    }
+
+    /// One connection's access to the budget. Its methods are called on the connection's loop.
+    public final class Share {
+        private final FrameClass.Origin origin;
+        private final Runnable onGranted;
+        private @Nullable Waiter waiter;
+
+        /// Memory of requests that are being processed.
+        private long heldBytes;
+
+        private Share(FrameClass.Origin origin, Runnable onGranted) {
+            this.origin = origin;
+            this.onGranted = onGranted;
+        }
+
+        /// Whether any connection waits for memory.
+        boolean isMemoryShort() {
+            return waitingCount > 0;
+        }
+
+        /// Counts a buffer that must not wait, normally of at most [#FREE_BYTES].
+        Reservation reserveFree(int bufferBytes) {
+            var reservation = new Reservation(null, bufferBytes, false);
+            freeBufferBytes.addAndGet(charge(reservation));
+            return reservation;
+        }
+
+        /// Reserves a buffer for the request that is arriving: of `wantedBytes`, or of `frameBytes`
+        /// if there is no memory for partial reservations.
+        ///
+        /// @return null if the connection has to wait; it calls again after `onGranted`
+        @Nullable Reservation reserve(short apiKey, int frameBytes, int wantedBytes) {
+            if (waiter == null) {
+                // Followers send one request at a time. Pipelined requests get no precedence.
+                FrameClass frameClass =
+                        heldBytes == 0 || origin == FrameClass.Origin.CLUSTER
+                                ? FrameClass.of(frameBytes, apiKey, origin)
+                                : FrameClass.of(frameBytes);
+                Account account = account(frameClass);
+                if (wantedBytes < frameBytes) {
+                    var partial = new Reservation(frameClass, wantedBytes, false);
+                    if (tryTake(account, partial)) {
+                        return partial;
+                    }
+                }
+                var whole = new Reservation(frameClass, frameBytes, true);
+                if (tryTake(account, whole)) {
+                    return whole;
+                }
+                waiter = new Waiter(account, whole, onGranted);
+                enqueue(account, waiter);
+            }
+            Reservation granted = waiter.isGranted ? waiter.wanted : null;
+            if (granted != null) {
+                waiter = null;
+            }
+            return granted;
+        }
+
+        /// Whether requests are charged, or memory was granted that is not claimed yet.
+        boolean holdsMemory() {
+            return heldBytes > 0 || (waiter != null && waiter.isGranted);
+        }
+
+        public void release(Reservation reservation) {
+            FrameBudget.this.release(reservation);
+        }
+
+        /// Charges a request that has arrived, until [#release(long)].
+        public void takeAnyway(long frameBytes) {
+            heldBytes += frameBytes;
+            wholeBytes(frameBytes).addAndGet(DirectMemory.footprint(frameBytes));
+        }
+
+        /// Ends the charge of one request.
+        ///
+        /// @param frameBytes as given to [#takeAnyway]
+        public void release(long frameBytes) {
+            heldBytes -= frameBytes;
+            Invariant.check(heldBytes >= 0, "a connection released more memory than it took");
+            subtract(wholeBytes(frameBytes), DirectMemory.footprint(frameBytes));
+        }
+
+        /// Ends the wait of a connection that is closed.
+        void end() {
+            Waiter ended = waiter;
+            waiter = null;
+            if (ended != null && !dequeue(ended)) {
+                release(ended.wanted);
+            }
+        }
+
+        private AtomicLong wholeBytes(long frameBytes) {
+            return account(FrameClass.of(Math.toIntExact(frameBytes))).wholeBytes;
+        }
+    }
+}

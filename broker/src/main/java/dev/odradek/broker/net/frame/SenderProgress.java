@@ -1,0 +1,52 @@
+package dev.odradek.broker.net.frame;
+
+import dev.odradek.base.check.OwnedBy;
+import java.util.concurrent.TimeUnit;
+
+/// Detects a client that has stopped in the middle of a request. Reads only count bytes; the times
+/// are taken when the connection is checked, about once a second.
+@OwnedBy("the connection's event loop")
+final class SenderProgress {
+    /// A request must grow by [#STEP_BYTES] within this time.
+    static final long STEP_SECONDS = 30;
+
+    static final int STEP_BYTES = 1024;
+
+    /// How long a client may hold memory without sending while others wait for memory.
+    static final long SILENT_SECONDS = 5;
+
+    private long bytes;
+    private long checkedBytes;
+    private long movedNanos;
+    private long stepNanos;
+
+    void received(int count) {
+        bytes += count;
+    }
+
+    /// A request begins, or the broker did not read until now.
+    void restart(long nowNanos) {
+        bytes = 0;
+        checkedBytes = 0;
+        movedNanos = nowNanos;
+        stepNanos = nowNanos;
+    }
+
+    /// Takes note of the bytes that have arrived since the last check.
+    void check(long nowNanos) {
+        if (bytes >= STEP_BYTES) {
+            restart(nowNanos);
+        } else if (bytes > checkedBytes) {
+            checkedBytes = bytes;
+            movedNanos = nowNanos;
+        }
+    }
+
+    boolean isStalled(long nowNanos) {
+        return nowNanos - stepNanos > TimeUnit.SECONDS.toNanos(STEP_SECONDS);
+    }
+
+    boolean isSilent(long nowNanos) {
+        return nowNanos - movedNanos > TimeUnit.SECONDS.toNanos(SILENT_SECONDS);
+    }
+}

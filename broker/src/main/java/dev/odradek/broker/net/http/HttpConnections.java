@@ -1,0 +1,57 @@
+package dev.odradek.broker.net.http;
+
+import io.netty.channel.Channel;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+
+/// Bounds the connections of the HTTP port. A new connection is never rejected, because it may be a
+/// health check: at the limit an older one is closed instead.
+///
+/// Event loop: that of all HTTP connections.
+final class HttpConnections {
+    static final int CONNECTIONS_MAX = 256;
+
+    /// This many waiting connections are kept even if all others are busy, so that a new connection
+    /// has time to send its request.
+    private static final int WAITING_KEPT = 32;
+
+    /// Connections that are idle or still sending a request; the longest waiting comes first.
+    private final SequencedSet<Channel> waiting = new LinkedHashSet<>();
+
+    /// Connections whose response is being prepared or sent; the oldest request comes first.
+    private final SequencedSet<Channel> busy = new LinkedHashSet<>();
+
+    void add(Channel channel) {
+        if (waiting.size() + busy.size() >= CONNECTIONS_MAX) {
+            var _ = (waiting.size() > WAITING_KEPT ? waiting : busy).removeFirst().close();
+        }
+        waiting.add(channel);
+        channel.closeFuture()
+                .addListener(_ -> {
+                    waiting.remove(channel);
+                    busy.remove(channel);
+                });
+    }
+
+    void closeAll() {
+        // Closing a connection removes it from its set.
+        for (Channel channel : Stream.concat(waiting.stream(), busy.stream()).toList()) {
+            var _ = channel.close();
+        }
+    }
+
+    /// The connection has sent a complete request.
+    void markBusy(Channel channel) {
+        if (waiting.remove(channel)) {
+            busy.add(channel);
+        }
+    }
+
+    /// The response has been sent.
+    void markWaiting(Channel channel) {
+        if (busy.remove(channel)) {
+            waiting.add(channel);
+        }
+    }
+}

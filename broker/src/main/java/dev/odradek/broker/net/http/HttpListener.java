@@ -1,0 +1,84 @@
+package dev.odradek.broker.net.http;
+
+import dev.odradek.broker.net.tls.TlsEngines;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// Serves HTTP on one event loop, which has other connections as well. Bounded are the connections,
+/// what a request may say, and how long a client may take for it.
+///
+/// Event loop: that of all its connections.
+public final class HttpListener extends ChannelInitializer<Channel> {
+    private static final int LINE_BYTES_MAX = 4096;
+    private static final int HEADER_BYTES_MAX = 8192;
+
+    private static final int PIECE_BYTES_MAX = 1024;
+
+    private final HttpPages pages;
+    private final HttpBodies bodies = new HttpBodies();
+    private final HttpConnections connections = new HttpConnections();
+    private final @Nullable TlsEngines tls;
+
+    private HttpListener(@Nullable TlsEngines tls, HttpPages pages) {
+        this.tls = tls;
+        this.pages = pages;
+    }
+
+    /// @param tls null to serve plain HTTP only
+    /// @return the listening channel; closing it closes its connections too
+    /// @throws IOException when the address cannot be bound
+    public static Channel open(
+            EventLoop loop,
+            Class<? extends ServerChannel> type,
+            ByteBufAllocator allocator,
+            InetSocketAddress address,
+            @Nullable TlsEngines tls,
+            HttpPages pages)
+            throws IOException {
+        var listener = new HttpListener(tls, pages);
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(loop, loop)
+                        .channel(type)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.ALLOCATOR, allocator)
+                        .childHandler(listener)
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(bound.cause());
+        }
+        // An event loop that shuts down does not reliably close its channels.
+        bound.channel().closeFuture().addListener(_ -> listener.connections.closeAll());
+        return bound.channel();
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+        if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) {
+            var _ = channel.close(); // already disconnected
+            return;
+        }
+        connections.add(channel);
+        var connection = new HttpConnection(pages, bodies, connections, peer);
+        if (tls != null) {
+            channel.pipeline().addLast(new HttpsDetector(tls, pages, connection, peer));
+        }
+        channel.pipeline()
+                .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, PIECE_BYTES_MAX))
+                // Requests that came together are answered one after the other.
+                .addLast(new FlowControlHandler())
+                .addLast(connection);
+    }
+}

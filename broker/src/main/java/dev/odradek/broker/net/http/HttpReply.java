@@ -1,0 +1,222 @@
+package dev.odradek.broker.net.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The answer to one HTTP request; given by any thread.
+final class HttpReply implements HttpPages.Reply {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.HttpReply");
+
+    /// So long a client may take for the end of an answer, and for a short one.
+    private static final long END_MS_MAX = 15_000;
+
+    /// So long it may take for a long one: whoever writes that serves nobody else.
+    private static final long ANSWER_MS_MAX = 60_000;
+
+    /// Less is not worth the work.
+    private static final int PACKED_BYTES_MIN = 1024;
+
+    private static final int NOT_MODIFIED = 304;
+
+    private final Channel channel;
+    private final Runnable onAnswered;
+    private final boolean isHead;
+    private final boolean takesGzip;
+    private final boolean isChunked;
+    private boolean keepsAlive;
+
+    /// @param onAnswered told on the event loop when the next request may come
+    HttpReply(Channel channel, HttpRequest request, Runnable onAnswered) {
+        this.channel = channel;
+        this.onAnswered = onAnswered;
+        isHead = request.method().equals(HttpMethod.HEAD);
+        isChunked = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        keepsAlive = isChunked && HttpUtil.isKeepAlive(request);
+        takesGzip =
+                !isOnThisMachine(channel)
+                        && takesGzip(request.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
+    }
+
+    static boolean takesGzip(List<String> accepted) {
+        return accepted.stream()
+                .flatMap(line -> List.of(line.split(",")).stream())
+                .map(each -> each.replace(" ", "").toLowerCase(Locale.ROOT))
+                .anyMatch(each ->
+                        each.equals("gzip")
+                                || (each.startsWith("gzip;q=")
+                                        && !each.matches("gzip;q=0(\\.0*)?")));
+    }
+
+    /// Between processes of one machine, copying takes less time than compressing.
+    private static boolean isOnThisMachine(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress client
+                && channel.localAddress() instanceof InetSocketAddress own
+                && client.getAddress().equals(own.getAddress());
+    }
+
+    /// As [#text] for the last time: nobody knows where the next request would begin.
+    ///
+    /// @param onSent told on the event loop, which is to end the connection
+    void last(int status, String line, Runnable onSent) {
+        keepsAlive = false;
+        sendEnd(full(status, line)).addListener(_ -> onSent.run());
+    }
+
+    /// Sends the end of the answer, for which the client has some time.
+    private ChannelFuture sendEnd(Object last) {
+        ChannelFuture sent = channel.writeAndFlush(last);
+        Future<?> limit = endIn(END_MS_MAX);
+        return sent.addListener(_ -> limit.cancel(false));
+    }
+
+    private Future<?> endIn(long ms) {
+        Runnable end =
+                () -> {
+                    var _ = channel.close();
+                };
+        return channel.eventLoop().schedule(end, ms, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void text(int status, String line) {
+        send(full(status, line));
+    }
+
+    @Override
+    public void askLogin(String line) {
+        var response = full(401, line);
+        response.headers()
+                .set(
+                        HttpHeaderNames.WWW_AUTHENTICATE,
+                        "Basic realm=\"odradek\", charset=\"UTF-8\"");
+        send(response);
+    }
+
+    @Override
+    public void send(int status, Map<String, String> headers, byte[] content) {
+        boolean isPacked = takesGzip && content.length >= PACKED_BYTES_MIN;
+        var response = full(status, isPacked ? packed(content) : content);
+        headers.forEach((name, value) -> response.headers().set(name, value));
+        if (isPacked) {
+            response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+        }
+        send(response);
+    }
+
+    private static byte[] packed(byte[] content) {
+        var packed = new ByteArrayOutputStream(content.length / 4);
+        try (var gzip = new QuickGzip(packed)) {
+            gzip.write(content);
+            gzip.finish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return packed.toByteArray();
+    }
+
+    private DefaultFullHttpResponse full(int status, String line) {
+        var response = full(status, (line + "\n").getBytes(StandardCharsets.UTF_8));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8");
+        return response;
+    }
+
+    private DefaultFullHttpResponse full(int status, byte[] content) {
+        var response =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1,
+                        HttpResponseStatus.valueOf(status),
+                        isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(content));
+        if (status != NOT_MODIFIED) {
+            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
+        }
+        describe(response);
+        return response;
+    }
+
+    private void describe(HttpResponse response) {
+        response.headers()
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                .set("X-Content-Type-Options", "nosniff");
+        if (!keepsAlive) {
+            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        }
+    }
+
+    private void send(Object last) {
+        ChannelFuture sent = sendEnd(last);
+        if (keepsAlive) {
+            sent.addListener(done -> {
+                if (done.isSuccess()) {
+                    onAnswered.run();
+                }
+            });
+        } else {
+            sent.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    @Override
+    public void stream(String contentType, HttpPages.Body body) {
+        var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        describe(response);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        HttpUtil.setTransferEncodingChunked(response, isChunked);
+        response.headers().set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING);
+        if (takesGzip) {
+            response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+        }
+        var _ = channel.write(response);
+        if (!isHead) {
+            Future<?> limit = endIn(ANSWER_MS_MAX);
+            try (var out = new HttpBody(channel)) {
+                if (takesGzip) {
+                    var gathered = new BufferedOutputStream(out, HttpBody.PIECE_BYTES);
+                    try (var packed = new QuickGzip(gathered)) {
+                        body.writeTo(packed);
+                        packed.finish();
+                    }
+                    gathered.flush();
+                } else {
+                    body.writeTo(out);
+                }
+            } catch (IOException | UncheckedIOException e) {
+                log.debug("{} does not take its answer: {}", channel.remoteAddress(), e.toString());
+                var _ = channel.close();
+                return;
+            } catch (RuntimeException | Error e) {
+                // A whole answer must not be taken for one that is cut off.
+                var _ = channel.close();
+                throw e;
+            } finally {
+                limit.cancel(false);
+            }
+        }
+        send(LastHttpContent.EMPTY_LAST_CONTENT);
+    }
+}

@@ -1,0 +1,211 @@
+package dev.odradek.broker.net.loop;
+
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.BlockingCall;
+import dev.odradek.base.task.LoopThread;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// An event loop that survives a blocking system call of its thread.
+///
+/// A [BlockingCall] runs between two turns, when no frame of netty is on the stack. For that time
+/// the thread gives up the loop, and takes it back with one compare-and-set. If [LoopWatchdog] wins
+/// that race, a substitute thread continues the loop with all its connections.
+///
+/// ```
+///  home        turn, call, turn, call ............ blocked ............ waits, turn, call
+///  watchdog                          sees it, sees it again
+///  substitute                                 turn, call, turn, turn, ... ends
+/// ```
+///
+/// A substitute can be replaced in the same way. It returns the loop as soon as the home thread is
+/// back, because netty ends a loop on the thread that started it.
+public final class DetachingLoop extends SingleThreadIoEventLoop {
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(DetachingLoop.class));
+
+    /// How long tasks may run before the sockets are read again; netty's default.
+    private static final long TASKS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final String name;
+    private final LoopWatchdog watchdog;
+
+    /// The thread that owns the loop, or the call for which it has given the loop up.
+    private final AtomicReference<@Nullable Object> holder = new AtomicReference<>();
+
+    /// The home thread, while it waits to get the loop back.
+    private volatile @Nullable Thread returned;
+
+    // Of the owner.
+    private final ArrayDeque<BlockingCall> calls = new ArrayDeque<>();
+    private boolean isCompleting;
+    private boolean hasEnded;
+
+    /// @param name of the loop's threads
+    public DetachingLoop(
+            IoEventLoopGroup parent, String name, IoHandlerFactory io, LoopWatchdog watchdog) {
+        super(parent, (Executor) home -> new Runner(home, name).start(), io);
+        this.name = name;
+        this.watchdog = watchdog;
+    }
+
+    private static final class Runner extends FastThreadLocalThread implements LoopThread {
+        private @Nullable DetachingLoop loop;
+
+        Runner(Runnable task, String name) {
+            super(task, name);
+            setDaemon(false);
+        }
+
+        @Override
+        public boolean ownsLoop() {
+            return loop != null && loop.inEventLoop(this);
+        }
+    }
+
+    /// Runs `call` after the current turn. Called by the owner.
+    ///
+    /// What a completion submits comes first, so that one connection's requests run in a row and
+    /// its responses leave without waiting for the writes of the others.
+    public void runDetached(BlockingCall call) {
+        if (isCompleting) {
+            calls.addFirst(call);
+        } else {
+            calls.addLast(call);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // threads have no other equality
+    public boolean inEventLoop(Thread thread) {
+        return holder.get() == thread;
+    }
+
+    /// The life of the home thread.
+    @Override
+    protected void run() {
+        var home = (Runner) Thread.currentThread();
+        home.loop = this;
+        holder.set(home);
+        watchdog.watch(this);
+        ioHandler().initialize();
+        while (!hasEnded) {
+            if (!turn()) {
+                awaitReturn(home);
+            }
+        }
+    }
+
+    private void awaitReturn(Thread home) {
+        returned = home;
+        post(() -> {}); // wakes the substitute
+        while (!inEventLoop(home)) {
+            LockSupport.park(this);
+        }
+    }
+
+    /// The call for which the loop is given up now; null while a thread owns it. Any thread.
+    @Nullable BlockingCall detachedCall() {
+        return holder.get() instanceof BlockingCall call ? call : null;
+    }
+
+    /// Gives the loop to a new thread, unless `call` has returned. Any thread.
+    void replaceThread(BlockingCall call) {
+        var substitute = new Runner(() -> substitute(call), name);
+        substitute.loop = this;
+        substitute.start();
+    }
+
+    /// The life of a substitute. It takes the loop itself, so that a thread which cannot be started
+    /// leaves the loop with the blocked one.
+    private void substitute(BlockingCall overdue) {
+        if (!holder.compareAndSet(overdue, Thread.currentThread())) {
+            return;
+        }
+        guarded(overdue::overdue);
+        boolean ownsLoop = runCalls();
+        while (ownsLoop && !hasEnded && returned == null) {
+            ownsLoop = turn();
+        }
+        if (ownsLoop) {
+            returnLoop();
+        }
+    }
+
+    private void returnLoop() {
+        Thread home = returned;
+        while (home == null) {
+            // The loop has ended while the home thread is still blocked.
+            LockSupport.parkNanos(this, TASKS_NANOS);
+            home = returned;
+        }
+        returned = null;
+        holder.set(home);
+        LockSupport.unpark(home);
+    }
+
+    /// Reads, writes, and runs tasks and calls.
+    ///
+    /// @return false when this thread has lost the loop
+    private boolean turn() {
+        if (calls.isEmpty()) {
+            runIo();
+        }
+        if (isShuttingDown()) {
+            ioHandler().prepareToDestroy();
+        }
+        runAllTasks(TASKS_NANOS);
+        if (!runCalls()) {
+            return false;
+        }
+        hasEnded = confirmShutdown() && calls.isEmpty();
+        return true;
+    }
+
+    private boolean runCalls() {
+        while (!calls.isEmpty()) {
+            for (BlockingCall call = calls.poll(); call != null; call = calls.poll()) {
+                if (!runCall(call)) {
+                    return false;
+                }
+            }
+            runAllTasks(TASKS_NANOS);
+        }
+        return true;
+    }
+
+    private boolean runCall(BlockingCall call) {
+        holder.set(call);
+        guarded(watchdog::onDetached);
+        guarded(call::run);
+        if (!holder.compareAndSet(call, Thread.currentThread())) {
+            post(call::complete);
+            return false;
+        }
+        isCompleting = true;
+        guarded(call::complete);
+        isCompleting = false;
+        return true;
+    }
+
+    private void post(Runnable task) {
+        try {
+            execute(task);
+        } catch (RejectedExecutionException _) {
+            // The loop has ended, and its connections with it.
+        }
+    }
+
+    private static void guarded(Runnable step) {
+        bugs.run("running a detached call of an event loop", step);
+    }
+}

@@ -1,0 +1,193 @@
+package dev.odradek.broker.net.loop;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.odradek.base.task.TaskQueue;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// The event loops of the node, by [LoopRole], on epoll or on the JDK's selectors. The thread of a
+/// loop starts when the loop is first used.
+///
+/// Loops are numbered from 0 in the order of the roles. Metrics use these numbers.
+public final class EventLoops {
+    private record Group(EventLoopGroup netty, List<EventLoop> loops) {}
+
+    private record Loop(int number, TaskQueue queue, LoopChoice choice, AtomicBoolean isUsed) {}
+
+    private final LoopWatchdog watchdog = new LoopWatchdog();
+    private final boolean isNative;
+    private final Class<? extends ServerChannel> serverChannel;
+    private final Class<? extends Channel> socketChannel;
+    private final Consumer<EventLoop> onFirstUse;
+    private final Map<LoopRole, Group> groups = new EnumMap<>(LoopRole.class);
+    private final Map<EventLoop, Loop> loops = new IdentityHashMap<>();
+    private final List<EventLoop> all;
+
+    /// @param nativeWanted whether to use epoll where it is available
+    /// @param onFirstUse called once for each loop, on the thread that first calls [#use]
+    public EventLoops(LoopCounts counts, boolean nativeWanted, Consumer<EventLoop> onFirstUse) {
+        boolean epoll = nativeWanted && Epoll.isAvailable();
+        this.isNative = epoll;
+        this.serverChannel = epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        this.socketChannel = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+        this.onFirstUse = onFirstUse;
+        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        var numbered = new ArrayList<EventLoop>();
+        for (LoopRole role : LoopRole.values()) {
+            if (counts.of(role) > 0) {
+                Group group = open(counts.of(role), role.threadPrefix(), io);
+                groups.put(role, group);
+                numbered.addAll(group.loops());
+            }
+        }
+        this.all = List.copyOf(numbered);
+    }
+
+    private Group open(int count, String prefix, IoHandlerFactory io) {
+        var choice = new LoopChoice(count);
+        EventLoopGroup netty = newGroup(count, prefix, choice, io);
+        var members = new ArrayList<EventLoop>();
+        for (EventExecutor executor : netty) {
+            var loop = (DetachingLoop) executor;
+            var queue = new LoopQueue(prefix + members.size(), loop);
+            loops.put(loop, new Loop(loops.size(), queue, choice, new AtomicBoolean()));
+            members.add(loop);
+        }
+        return new Group(netty, List.copyOf(members));
+    }
+
+    private EventLoopGroup newGroup(
+            int count, String prefix, LoopChoice choice, IoHandlerFactory io) {
+        var number = new AtomicInteger();
+        return new MultiThreadIoEventLoopGroup(count, (Executor) null, choice, io) {
+            @Override
+            protected IoEventLoop newChild(
+                    Executor unused, IoHandlerFactory factory, Object... args) {
+                return new DetachingLoop(
+                        this, prefix + number.getAndIncrement(), factory, watchdog);
+            }
+        };
+    }
+
+    /// Registers each accepted connection with the loop that [LoopChoice] selects. The connection
+    /// reports its activity through [#stay].
+    public EventLoopGroup group(LoopRole role) {
+        return groupOf(role).netty();
+    }
+
+    /// The loops that serve a role. A role without loops of its own uses the client loops.
+    public List<EventLoop> of(LoopRole role) {
+        return groupOf(role).loops();
+    }
+
+    private Group groupOf(LoopRole role) {
+        return requireNonNull(groups.getOrDefault(role, groups.get(LoopRole.CLIENTS)));
+    }
+
+    public EventLoop control() {
+        return of(LoopRole.CONTROL).getFirst();
+    }
+
+    /// Notes that a channel is being registered with `loop`. Any thread.
+    public void use(EventLoop loop) {
+        AtomicBoolean isUsed = find(loop).isUsed();
+        if (!isUsed.get() && isUsed.compareAndSet(false, true)) {
+            onFirstUse.accept(loop);
+        }
+    }
+
+    /// The loops that have had a channel. Submitting a task to any other would start its thread.
+    public List<EventLoop> used() {
+        return all.stream().filter(loop -> find(loop).isUsed().get()).toList();
+    }
+
+    /// Tracks a connection that was accepted and registered with `loop`.
+    public LoopChoice.Stay stay(EventLoop loop) {
+        use(loop);
+        return find(loop).choice().stay(loop);
+    }
+
+    /// Whether sockets are those of Linux, by epoll.
+    public boolean isNative() {
+        return isNative;
+    }
+
+    public Class<? extends ServerChannel> serverChannel() {
+        return serverChannel;
+    }
+
+    /// For connections that this node opens.
+    public Class<? extends Channel> socketChannel() {
+        return socketChannel;
+    }
+
+    /// In the order of their numbers.
+    public List<EventLoop> all() {
+        return all;
+    }
+
+    public int number(EventLoop loop) {
+        return find(loop).number();
+    }
+
+    public TaskQueue queue(EventLoop loop) {
+        return find(loop).queue();
+    }
+
+    /// The loop that a queue stands for.
+    public EventLoop loop(TaskQueue queue) {
+        for (EventLoop loop : all) {
+            if (queue(loop).equals(queue)) {
+                return loop;
+            }
+        }
+        throw new IllegalArgumentException(queue.name() + " is not an event loop of this node");
+    }
+
+    private Loop find(EventLoop loop) {
+        Loop found = loops.get(loop);
+        if (found == null) {
+            throw new IllegalArgumentException("not an event loop of this node");
+        }
+        return found;
+    }
+
+    /// Stops the loops after their pending tasks, and waits at most about `waitMs`.
+    public void close(long waitMs) {
+        var stopped = new ArrayList<Future<?>>();
+        for (Group group : groups.values()) {
+            stopped.add(group.netty().shutdownGracefully(0, waitMs, TimeUnit.MILLISECONDS));
+        }
+        for (Future<?> each : stopped) {
+            if (!each.awaitUninterruptibly(2 * waitMs, TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        }
+        watchdog.close();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.odradek.broker.net.outbound;
+
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.net.PeerConnection;
+import dev.odradek.base.net.PeerEvents;
+import dev.odradek.base.net.Peers;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.net.ConnectionLogs;
+import dev.odradek.broker.net.QuietLog;
+import dev.odradek.broker.net.loop.EventLoops;
+import dev.odradek.broker.net.loop.LoopRole;
+import dev.odradek.broker.net.tls.TlsEngines;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Connections that this node opens to others, on the replication loops and the control loop.
+///
+/// Threads: [#connect] is called from any; what it returns belongs to its loop.
+public final class SocketPeers implements Peers, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketPeers");
+
+    /// An address that does not answer for so long cannot be reached.
+    private static final int CONNECT_MS = 10_000;
+
+    private final EventLoops loops;
+    private final ByteBufAllocator allocator;
+    private final Clock clock;
+    private final List<TaskQueue> queues;
+    private final HostLookup hosts = new HostLookup();
+    private final ChannelGroup channels =
+            new DefaultChannelGroup("peers", ImmediateEventExecutor.INSTANCE, true);
+
+    private final RateLimitedLog handshakes;
+
+    public SocketPeers(EventLoops loops, ByteBufAllocator allocator, Clock clock) {
+        this.loops = loops;
+        this.allocator = allocator;
+        this.clock = clock;
+        // Accepted connections fill the loops from the first, so outgoing ones begin with the last.
+        this.queues = loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
+        this.handshakes = ConnectionLogs.limited(log, clock);
+    }
+
+    @Override
+    public List<TaskQueue> loops() {
+        return queues;
+    }
+
+    @Override
+    public TaskQueue controlLoop() {
+        return loops.queue(loops.control());
+    }
+
+    /// The way to nodes that speak TLS.
+    public Peers by(TlsEngines tls) {
+        return new Peers() {
+            @Override
+            public List<TaskQueue> loops() {
+                return queues;
+            }
+
+            @Override
+            public TaskQueue controlLoop() {
+                return SocketPeers.this.controlLoop();
+            }
+
+            @Override
+            public PeerConnection connect(PeerAddress address, TaskQueue loop, PeerEvents events) {
+                var server = new TlsServer(tls, address, handshakes);
+                return SocketPeers.this.connect(address, loop, events, server);
+            }
+        };
+    }
+
+    @Override
+    public PeerConnection connect(PeerAddress address, TaskQueue loop, PeerEvents events) {
+        return connect(address, loop, events, null);
+    }
+
+    private PeerConnection connect(
+            PeerAddress address, TaskQueue loop, PeerEvents events, @Nullable TlsServer tls) {
+        EventLoop eventLoop = loops.loop(loop);
+        loops.use(eventLoop);
+        var connection = new SocketConnection(address, loop, events, clock);
+        Bootstrap bootstrap = bootstrap(eventLoop, connection, tls);
+        hosts.find(
+                address.host(),
+                found -> {
+                    try {
+                        eventLoop.execute(() -> connection.open(bootstrap, found));
+                    } catch (RejectedExecutionException _) {
+                        // The loop has ended, and its connections with it: nobody is left to tell.
+                    }
+                });
+        return connection;
+    }
+
+    /// Ends all connections; later ones end as soon as they are open.
+    @Override
+    public void close() {
+        channels.close().awaitUninterruptibly();
+        hosts.close();
+    }
+
+    private Bootstrap bootstrap(
+            EventLoop loop, SocketConnection connection, @Nullable TlsServer tls) {
+        return new Bootstrap()
+                .group(loop)
+                .channel(loops.socketChannel())
+                .disableResolver()
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                .option(ChannelOption.ALLOCATOR, allocator)
+                .handler(new PeerInitializer(connection, channels, tls));
+    }
+}

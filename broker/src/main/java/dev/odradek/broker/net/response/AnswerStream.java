@@ -1,0 +1,304 @@
+package dev.odradek.broker.net.response;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.disk.ColdReads;
+import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.log.FileRecords;
+import dev.odradek.wire.codec.FramePart;
+import dev.odradek.wire.codec.RecordBytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The answers of one connection on their way into its channel, in order.
+///
+/// What is in memory goes as it is; records in files go piece by piece, as fast as the client takes
+/// them: long stretches by sendfile, short ones are read. A piece that is not in the page cache is
+/// brought in by a worker while everything behind it waits, and nothing else does. [SendWindow]
+/// limits the bytes in memory that the socket has not accepted yet.
+///
+/// ```
+///   answers -> [part, part, part ...] -> piece -- resident --> channel, until it has enough
+///                                          ^  |
+///                                  worker -+  +-- not resident: wait
+/// ```
+@OwnedBy("the connection's event loop")
+public final class AnswerStream {
+    /// What a worker is asked for at once. Longer than a piece, so that the reading of the next
+    /// goes on while this one is sent.
+    private static final long LOAD_BYTES = 1024 * 1024;
+
+    private final ByteBufAllocator allocator;
+    private final boolean takesFiles;
+    private final SendWindow window;
+    private final ColdReads coldReads;
+    private final Consumer<Runnable> loop;
+    private final LongSupplier nanoTime;
+    private final ArrayDeque<FramePart> waiting = new ArrayDeque<>();
+    private @Nullable FileStretch stretch;
+    private @Nullable Runnable atEnd;
+    private boolean loading;
+    private boolean awaitsDrain;
+    private boolean closed;
+
+    // How many parts were added, and how many of them are in the channel.
+    private long added;
+    private long written;
+
+    private long diskNanos;
+
+    /// @param takesFiles whether the channel can send out of a file: TLS must see the bytes
+    /// @param loop runs a task on the connection's loop, also when that has ended
+    /// @param nanoTime the clock
+    public AnswerStream(
+            ByteBufAllocator allocator,
+            boolean takesFiles,
+            SendWindow window,
+            ColdReads coldReads,
+            Consumer<Runnable> loop,
+            LongSupplier nanoTime) {
+        this.allocator = allocator;
+        this.takesFiles = takesFiles;
+        this.window = window;
+        this.coldReads = coldReads;
+        this.loop = loop;
+        this.nanoTime = nanoTime;
+    }
+
+    /// Puts an answer behind the others. [#pump] writes it.
+    public void add(Answer answer) {
+        if (closed) {
+            discard(answer);
+        } else {
+            List<FramePart> parts = answer.encode(allocator);
+            try {
+                waiting.addAll(window.admit(parts));
+            } catch (OutOfMemoryError e) {
+                Answer.release(parts);
+                throw e;
+            }
+            added += parts.size();
+        }
+    }
+
+    /// How long the answers have waited for disks in all.
+    public long diskNanos() {
+        return diskNanos;
+    }
+
+    /// Where the last answer that was added ends, as [#written()] counts.
+    public long added() {
+        return added;
+    }
+
+    /// How far the answers are in the channel.
+    public long written() {
+        return written;
+    }
+
+    /// Has `task` run once everything that was added is written.
+    public void whenWritten(Runnable task) {
+        atEnd = task;
+    }
+
+    /// Gives back what `answer` holds.
+    public void discard(Answer answer) {
+        answer.discard(allocator);
+    }
+
+    /// Whether everything that was added is written.
+    public boolean isEmpty() {
+        return waiting.isEmpty() && stretch == null;
+    }
+
+    /// Bytes of the part that is being sent which are not written yet.
+    public long leftBytes() {
+        if (stretch != null) {
+            return stretch.leftBytes();
+        }
+        return waiting.peek() instanceof FramePart.Bytes(ByteBuf bytes) ? bytes.readableBytes() : 0;
+    }
+
+    /// Whether the responses hold memory that other connections lack.
+    public boolean holdsScarceMemory() {
+        return window.holdsScarceMemory();
+    }
+
+    /// Writes what can be written now, without a flush.
+    ///
+    /// @param onReady told on the loop that it can go on, after it had to wait for a disk; null
+    ///   when that failed
+    /// @throws IOException when records cannot be read: part of the frame may be written, so the
+    ///   connection is of no use any more
+    public void pump(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady)
+            throws IOException {
+        boolean hasRoom = true;
+        while (hasRoom && mayWrite(context) && !isEmpty()) {
+            FileStretch file = stretch;
+            hasRoom = file == null ? sendNextPart(context) : send(context, file, onReady);
+        }
+        if (isEmpty()) {
+            window.onQueueEmpty();
+            Runnable task = atEnd;
+            atEnd = null;
+            if (task != null) {
+                task.run();
+            }
+        }
+    }
+
+    /// The channel was flushed. Ends the batch now, or when the socket has accepted it.
+    ///
+    /// @param onReady called when the next batch can be written
+    public void flushed(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady) {
+        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
+        if (closed || awaitsDrain || buffer == null) {
+            return;
+        }
+        if (buffer.totalPendingWriteBytes() == 0) {
+            onDrained(context, 0, onReady);
+        } else if (window.needsDrain()) {
+            awaitsDrain = true;
+            long sinceNanos = nanoTime.getAsLong();
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(write -> {
+                        // After a failure the channel is closed, which releases the window.
+                        if (write.isSuccess()) {
+                            awaitsDrain = false;
+                            onDrained(context, nanoTime.getAsLong() - sinceNanos, onReady);
+                        }
+                    });
+        }
+    }
+
+    private void onDrained(
+            ChannelHandlerContext context,
+            long waitedNanos,
+            Consumer<@Nullable IOException> onReady) {
+        window.onDrained(waitedNanos);
+        if (!isEmpty() && mayWrite(context)) {
+            onReady.accept(null);
+        }
+    }
+
+    private boolean mayWrite(ChannelHandlerContext context) {
+        return !closed && !loading && !awaitsDrain && context.channel().isWritable();
+    }
+
+    /// @return false if the batch is full
+    private boolean sendNextPart(ChannelHandlerContext context) {
+        switch (waiting.element()) {
+            case FramePart.Bytes(ByteBuf bytes) -> {
+                int room = window.room(bytes.readableBytes());
+                window.written(room);
+                if (room == bytes.readableBytes()) {
+                    waiting.remove();
+                    written++;
+                    write(context, bytes);
+                } else if (room > 0) {
+                    write(context, bytes.readRetainedSlice(room));
+                } else {
+                    return false;
+                }
+            }
+            case FramePart.Records(RecordBytes records) -> {
+                waiting.remove();
+                stretch = new FileStretch(inFile(records));
+            }
+        }
+        return true;
+    }
+
+    /// Records in memory are encoded with the response, and are no part of their own.
+    private static FileRecords inFile(RecordBytes records) {
+        if (records instanceof FileRecords inFile) {
+            return inFile;
+        }
+        throw new IllegalArgumentException("no way to send records of " + records.getClass());
+    }
+
+    /// The connection has ended: gives back everything.
+    public void close() {
+        closed = true;
+        waiting.forEach(Answer::release);
+        waiting.clear();
+        window.close();
+        if (!loading) {
+            endStretch();
+        }
+    }
+
+    /// @return false if the batch is full
+    private boolean send(
+            ChannelHandlerContext context,
+            FileStretch file,
+            Consumer<@Nullable IOException> onReady)
+            throws IOException {
+        if (file.leftBytes() == 0) {
+            endStretch();
+            written++;
+            return true;
+        }
+        boolean isCopied = file.isCopied(takesFiles);
+        int bytes = isCopied ? window.room(file.nextBytes()) : file.nextBytes();
+        if (bytes == 0) {
+            return false;
+        }
+        Object piece = isCopied ? file.nextCopy(allocator, bytes) : file.nextRegion();
+        if (piece == null) {
+            load(file, onReady);
+            return true;
+        }
+        if (isCopied) {
+            window.written(bytes);
+        }
+        write(context, piece);
+        if (file.leftBytes() == 0 && file.isLong()) {
+            coldReads.follow(file.lease(), file.at());
+        }
+        return true;
+    }
+
+    private void load(FileStretch file, Consumer<@Nullable IOException> onReady) {
+        loading = true;
+        long sinceNanos = nanoTime.getAsLong();
+        long from = file.at();
+        long bytes = Math.min(LOAD_BYTES, file.leftBytes());
+        coldReads.load(
+                file.lease(),
+                from,
+                bytes,
+                failure ->
+                        loop.accept(() -> {
+                            loading = false;
+                            diskNanos += nanoTime.getAsLong() - sinceNanos;
+                            if (closed) {
+                                endStretch();
+                                return;
+                            }
+                            file.loaded();
+                            coldReads.follow(file.lease(), from + bytes);
+                            onReady.accept(failure);
+                        }));
+    }
+
+    private void endStretch() {
+        FileStretch ended = stretch;
+        stretch = null;
+        if (ended != null) {
+            ended.release();
+        }
+    }
+
+    private static void write(ChannelHandlerContext context, Object message) {
+        var _ = context.write(message, context.voidPromise());
+    }
+}

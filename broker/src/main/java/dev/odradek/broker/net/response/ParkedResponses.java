@@ -1,0 +1,88 @@
+package dev.odradek.broker.net.response;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Keeps encoded responses on the heap while [ResponseBudget] is used up. Large responses with the
+/// same content share one copy: thousands of clients that request the metadata of all topics get
+/// the same bytes, except for the correlation ID.
+///
+/// Thread-safe.
+public final class ParkedResponses {
+    /// The length and the correlation ID.
+    private static final int PREFIX_BYTES = 2 * Integer.BYTES;
+
+    private static final int SHARED_BYTES_MIN = 16 * 1024;
+
+    private final long limitBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
+    private final Map<ByteBuffer, Body> bodies = new ConcurrentHashMap<>();
+
+    /// A copy on the heap.
+    ///
+    /// @param onRelease to be run once, when the bytes are sent or discarded
+    record Copy(ByteBuf bytes, Runnable onRelease) {}
+
+    private record Body(ByteBuffer content, int users) {}
+
+    ParkedResponses(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /// Whether connections that do not read their parked responses should be closed.
+    boolean isAboveLimit() {
+        return usedBytes.get() > limitBytes;
+    }
+
+    /// Whether another response would endanger the heap.
+    boolean isFull() {
+        return usedBytes.get() > limitBytes + limitBytes / 2;
+    }
+
+    /// Copies a part of a response. The caller keeps `part`.
+    Copy park(ByteBuf part) {
+        int size = part.readableBytes();
+        if (size < SHARED_BYTES_MIN) {
+            ByteBuf bytes = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(part));
+            usedBytes.addAndGet(size);
+            return new Copy(bytes, () -> usedBytes.addAndGet(-size));
+        }
+        int start = part.readerIndex();
+        byte[] prefix = ByteBufUtil.getBytes(part, start, PREFIX_BYTES);
+        byte[] rest = ByteBufUtil.getBytes(part, start + PREFIX_BYTES, size - PREFIX_BYTES);
+        ByteBuffer body = retain(ByteBuffer.wrap(rest));
+        return new Copy(Unpooled.wrappedBuffer(prefix, body.array()), () -> release(body));
+    }
+
+    private ByteBuffer retain(ByteBuffer content) {
+        Body body =
+                bodies.merge(
+                        content,
+                        new Body(content, 1),
+                        (known, _) -> new Body(known.content(), known.users() + 1));
+        if (body.users() == 1) {
+            usedBytes.addAndGet(content.capacity());
+        }
+        return body.content();
+    }
+
+    private void release(ByteBuffer content) {
+        Body left =
+                bodies.computeIfPresent(
+                        content,
+                        (_, body) ->
+                                body.users() == 1 ? null : new Body(content, body.users() - 1));
+        if (left == null) {
+            usedBytes.addAndGet(-content.capacity());
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.odradek.broker.net.response;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.net.frame.DirectMemory;
+import dev.odradek.wire.codec.FramePart;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// The memory of one connection's responses: encoded responses that are queued, and the batch of
+/// bytes that is in the channel. The next batch is read when the socket has accepted the last.
+///
+/// A batch has [#BASE_BYTES], and up to [#BATCH_BYTES_MAX] as far as [ResponseBudget] allows.
+/// Records that are sent by `sendfile` take no memory and do not count.
+@OwnedBy("the connection's event loop")
+public final class SendWindow {
+    /// Fits a buffer of 8 KiB after encryption.
+    static final int BASE_BYTES = 8000;
+
+    static final int BATCH_BYTES_MAX = 256 * 1024;
+
+    /// Queued responses up to this size together are not charged.
+    private static final int FREE_QUEUED_BYTES = 4 * 1024;
+
+    private static final int LEASE_BYTES_MIN = 32 * 1024;
+
+    /// A connection is fast after it has sent this much without a slow batch. Socket buffers hold
+    /// less, so the client must have read it.
+    private static final long FAST_BYTES = 8 * 1024 * 1024;
+
+    private static final long SLOW_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final ResponseBudget budget;
+    private int batchBytes;
+    private int leasedBytes;
+    private long fastBytes;
+
+    private long freeQueuedBytes;
+    private long queuedBytes;
+
+    /// The charge of responses that have left the queue, and may still be in the channel.
+    private long dequeuedBytes;
+
+    private List<Runnable> parked = List.of();
+
+    public SendWindow(ResponseBudget budget) {
+        this.budget = budget;
+    }
+
+    /// Charges an encoded response, or moves it to the heap if the budget is used up.
+    ///
+    /// @return the parts to queue in place of `parts`
+    /// @throws OutOfMemoryError if there is no room on the heap either; the caller keeps `parts`
+    List<FramePart> admit(List<FramePart> parts) {
+        long encodedBytes = 0;
+        for (FramePart part : parts) {
+            if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
+                encodedBytes += bytes.readableBytes();
+            }
+        }
+        long footprint = DirectMemory.footprint(encodedBytes);
+        if (freeQueuedBytes + footprint <= FREE_QUEUED_BYTES) {
+            freeQueuedBytes += footprint;
+            return parts;
+        }
+        if (budget.tryTake(footprint, isFast())) {
+            queuedBytes += footprint;
+            return parts;
+        }
+        return park(parts, encodedBytes);
+    }
+
+    private List<FramePart> park(List<FramePart> parts, long encodedBytes) {
+        if (encodedBytes > BATCH_BYTES_MAX && !isFast() && budget.parked().isFull()) {
+            throw new OutOfMemoryError(
+                    "responses that clients have not read take %d bytes of the heap"
+                            .formatted(budget.parked().usedBytes()));
+        }
+        if (parked.isEmpty()) {
+            parked = new ArrayList<>();
+        }
+        var copies = new ArrayList<FramePart>(parts.size());
+        for (FramePart part : parts) {
+            if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
+                ParkedResponses.Copy copy = budget.parked().park(bytes);
+                parked.add(copy.onRelease());
+                copies.add(new FramePart.Bytes(copy.bytes()));
+            } else {
+                copies.add(part);
+            }
+        }
+        for (FramePart part : parts) {
+            if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
+                bytes.release();
+            }
+        }
+        return copies;
+    }
+
+    /// Whether the connection has responses on the heap while too many others have, too.
+    boolean holdsScarceMemory() {
+        return !parked.isEmpty() && budget.parked().isAboveLimit();
+    }
+
+    /// All queued responses are in the channel.
+    void onQueueEmpty() {
+        freeQueuedBytes = 0;
+        dequeuedBytes += queuedBytes;
+        queuedBytes = 0;
+        if (!parked.isEmpty()) {
+            parked.forEach(Runnable::run);
+            parked = List.of();
+        }
+    }
+
+    /// Makes room for the next piece of the batch.
+    ///
+    /// @return how many of `wantedBytes` may be written now; 0 if the batch is full
+    int room(long wantedBytes) {
+        int total = (int) Math.min(BATCH_BYTES_MAX, batchBytes + wantedBytes);
+        int missing = total - BASE_BYTES - leasedBytes;
+        if (missing > 0) {
+            int lease = Math.max(missing, LEASE_BYTES_MIN);
+            if (budget.tryTake(lease, isFast())) {
+                leasedBytes += lease;
+            }
+        }
+        return Math.min(total, BASE_BYTES + leasedBytes) - batchBytes;
+    }
+
+    void written(int bytes) {
+        batchBytes += bytes;
+    }
+
+    /// Whether the batch is full, or holds a part of the budget.
+    boolean needsDrain() {
+        return batchBytes >= BASE_BYTES || leasedBytes > 0 || dequeuedBytes > 0;
+    }
+
+    /// The socket has accepted the whole batch, after the connection waited `waitedNanos` for it.
+    void onDrained(long waitedNanos) {
+        fastBytes = waitedNanos > SLOW_BATCH_NANOS ? 0 : fastBytes + batchBytes;
+        budget.release(leasedBytes + dequeuedBytes);
+        batchBytes = 0;
+        leasedBytes = 0;
+        dequeuedBytes = 0;
+    }
+
+    /// Releases everything.
+    void close() {
+        onQueueEmpty();
+        onDrained(0);
+    }
+
+    private boolean isFast() {
+        return fastBytes >= FAST_BYTES;
+    }
+}

@@ -1,0 +1,58 @@
+package dev.odradek.broker.net.response;
+
+import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.log.FileRecords;
+import dev.odradek.log.LogSlice;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.codec.FramePart;
+import dev.odradek.wire.codec.RecordBytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// An answer with its records, for whoever takes it without a socket.
+public final class WholeAnswer {
+    private WholeAnswer() {}
+
+    /// Reads all of it, which may wait for a disk, and gives back what it held.
+    ///
+    /// @return header and body, in the heap
+    /// @throws IOException when its records cannot be read
+    public static ByteBuf read(Answer answer) throws IOException {
+        ByteBuf frame = Unpooled.buffer();
+        List<FramePart> parts = answer.encode(UnpooledByteBufAllocator.DEFAULT);
+        try {
+            for (FramePart part : parts) {
+                switch (part) {
+                    case FramePart.Bytes(ByteBuf bytes) ->
+                            frame.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
+                    case FramePart.Records(RecordBytes records) -> copy(records, frame);
+                }
+            }
+        } finally {
+            Answer.release(parts);
+        }
+        return frame.skipBytes(Integer.BYTES);
+    }
+
+    private static void copy(RecordBytes records, ByteBuf frame) throws IOException {
+        int end = frame.writerIndex() + records.sizeBytes();
+        switch (records) {
+            case BufferedRecords(ByteBuf buffer) ->
+                    frame.writeBytes(buffer, buffer.readerIndex(), buffer.readableBytes());
+            case LogSlice slice -> slice.readInto(frame);
+            case FileRecords inFile -> {
+                var bytes = ByteBuffer.allocate(inFile.sizeBytes());
+                inFile.lease().file().read(bytes, inFile.position());
+                frame.writeBytes(bytes.flip());
+            }
+            default -> throw new IllegalStateException("records in " + records.getClass());
+        }
+        if (frame.writerIndex() != end) {
+            throw new IOException("the log was cut while it was read; try again");
+        }
+    }
+}

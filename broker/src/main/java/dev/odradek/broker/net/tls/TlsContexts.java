@@ -1,0 +1,132 @@
+package dev.odradek.broker.net.tls;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.security.tls.Credentials;
+import dev.odradek.broker.security.tls.JdkEngines;
+import dev.odradek.broker.security.tls.TlsSettings;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Set;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The contexts of both engines for one set of credentials, as a server or as a client. The JDK's
+/// defines the behaviour; BoringSSL's exists where it can do the same.
+@OwnedBy("the monitor of TlsEngines")
+final class TlsContexts {
+    private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
+
+    /// Netty's engine tells the trust manager to accept no other signatures on certificates.
+    private static final Set<String> BORING_SSL_ISSUER_KEYS = Set.of("RSA", "EC");
+
+    private final Credentials credentials;
+
+    /// Null if sessions must not be resumed.
+    private final @Nullable ExpiringContext<JdkEngines> jdk;
+
+    private final @Nullable BoringSsl boringSsl;
+
+    enum Role {
+        SERVER,
+        CLIENT
+    }
+
+    private record BoringSsl(BoringSslProfile profile, ExpiringContext<SslContext> context) {}
+
+    TlsContexts(Credentials credentials, Role role, Clock clock) {
+        this.credentials = credentials;
+        boolean verifiesPeers =
+                role == Role.CLIENT
+                        || credentials.settings().clientAuth() != TlsSettings.ClientAuth.NONE;
+        X509ExtendedTrustManager trust = credentials.standardTrustManager();
+        // A certificate may be revoked at any time, and only a full handshake finds out.
+        if (trust == null || (verifiesPeers && Credentials.isRevocationChecked())) {
+            jdk = null;
+            boringSsl = null;
+            return;
+        }
+        jdk = new ExpiringContext<>(trust, clock, each -> new JdkEngines(credentials, each));
+        BoringSslProfile profile =
+                allowsBoringSsl(credentials) && (!verifiesPeers || hasBoringSslIssuers(trust))
+                        ? profile(credentials, role, verifiesPeers, jdk.current())
+                        : null;
+        boringSsl = profile == null ? null : boringSsl(credentials, role, profile, trust, clock);
+    }
+
+    /// Whether neither the settings nor the JVM ask for anything that only the JDK can do.
+    private static boolean allowsBoringSsl(Credentials credentials) {
+        TlsSettings settings = credentials.settings();
+        return settings.usesStandardProviders()
+                && settings.cipherSuites().isEmpty()
+                && credentials.hasStandardKeyManager()
+                && JvmTlsPolicy.isUnderstood();
+    }
+
+    private static boolean hasBoringSslIssuers(X509ExtendedTrustManager trust) {
+        return Arrays.stream(trust.getAcceptedIssuers())
+                .map(issuer -> issuer.getPublicKey().getAlgorithm())
+                .allMatch(BORING_SSL_ISSUER_KEYS::contains);
+    }
+
+    private static @Nullable BoringSslProfile profile(
+            Credentials credentials, Role role, boolean verifiesPeers, JdkEngines engines) {
+        SSLEngine engine = role == Role.SERVER ? engines.server() : engines.client("", -1);
+        ClientHello enabled = JvmTlsPolicy.enabledBy(engine.getSSLParameters(), engines);
+        return enabled == null ? null : BoringSslProfile.of(credentials, enabled, verifiesPeers);
+    }
+
+    private static @Nullable BoringSsl boringSsl(
+            Credentials credentials,
+            Role role,
+            BoringSslProfile profile,
+            X509ExtendedTrustManager trust,
+            Clock clock) {
+        if (!OpenSsl.isAvailable()) {
+            return null;
+        }
+        var contexts = new BoringSslContexts(credentials, profile);
+        try {
+            return new BoringSsl(
+                    profile,
+                    new ExpiringContext<SslContext>(
+                            trust,
+                            clock,
+                            role == Role.SERVER ? contexts::server : contexts::client));
+        } catch (UncheckedIOException e) {
+            log.info(
+                    "Listener {} uses the JDK's TLS engine, because BoringSSL rejected its"
+                            + " configuration: {}",
+                    credentials.settings().listener(),
+                    e.getMessage());
+            return null;
+        }
+    }
+
+    /// The JDK's engines for a handshake that begins now.
+    JdkEngines jdk() {
+        return jdk == null ? new JdkEngines(credentials) : jdk.current();
+    }
+
+    /// BoringSSL's context for a handshake that begins now; null if there is none.
+    @Nullable SslContext boringSsl() {
+        return boringSsl == null ? null : boringSsl.context().current();
+    }
+
+    /// The same for a client that sent `hello`; null if the JDK must serve it.
+    @Nullable SslContext boringSslFor(ClientHello hello) {
+        return boringSsl != null && boringSsl.profile().serves(hello) ? boringSsl() : null;
+    }
+
+    /// Frees native memory once the connections that use it have closed.
+    void release() {
+        if (boringSsl != null) {
+            boringSsl.context().release();
+        }
+    }
+}

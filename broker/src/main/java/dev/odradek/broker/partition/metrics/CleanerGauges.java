@@ -1,0 +1,68 @@
+package dev.odradek.broker.partition.metrics;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.compact.LogCleaner;
+import dev.odradek.log.node.LogDirectories;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// How compaction keeps up.
+final class CleanerGauges {
+    private static final String CLEANER = "kafka.log:type=LogCleaner,name=";
+    private static final String MANAGER = "kafka.log:type=LogCleanerManager,name=";
+
+    private CleanerGauges() {}
+
+    static void add(Metrics metrics, LogDirectories logs) {
+        LogCleaner cleaner = logs.cleaner();
+        metrics.gauge(
+                CLEANER + "max-buffer-utilization-percent",
+                () -> cleaner.figures().bufferUtilizationPercentMax());
+        metrics.gauge(CLEANER + "cleaner-recopy-percent", () -> cleaner.figures().recopyPercent());
+        metrics.gauge(CLEANER + "max-clean-time-secs", () -> cleaner.figures().cleanSecondsMax());
+        metrics.gauge(
+                CLEANER + "max-compaction-delay-secs",
+                () -> (int) (cleaner.figures().overdueMsMax() / 1_000));
+        // Its threads outlive whatever a log does to them.
+        metrics.gauge(CLEANER + "DeadThreadCount", () -> 0);
+        metrics.gauge(
+                MANAGER + "max-dirty-percent",
+                () -> (int) (100 * cleaner.figures().dirtyRatioMax()));
+        metrics.gauge(
+                MANAGER + "time-since-last-run-ms", () -> cleaner.figures().msSinceLastChoice());
+        perDirectory(
+                metrics,
+                MANAGER + "uncleanable-partitions-count",
+                logs,
+                path -> (int) uncleanable(logs, path).count());
+        perDirectory(
+                metrics,
+                MANAGER + "uncleanable-bytes",
+                logs,
+                path -> uncleanable(logs, path).mapToLong(PartitionLog::sizeBytes).sum());
+        metrics.add("kafka.utils:type=Throttler,name=cleaner-io", cleaner.io());
+    }
+
+    private static Stream<PartitionLog> uncleanable(LogDirectories logs, Path directory) {
+        return logs.cleaner().figures().uncleanable().stream()
+                .map(each -> logs.get(each.partition()))
+                .filter(Objects::nonNull)
+                .filter(each -> directory.equals(each.directory().getParent()));
+    }
+
+    /// One gauge for each log directory.
+    static void perDirectory(
+            Metrics metrics, String name, LogDirectories logs, Function<Path, Object> value) {
+        metrics.addAll(
+                name + ",logDirectory=*",
+                visitor -> {
+                    for (Path path : logs.paths()) {
+                        visitor.metric(new Metric.Gauge(() -> value.apply(path)), path.toString());
+                    }
+                });
+    }
+}

@@ -1,0 +1,96 @@
+package dev.odradek.broker.partition.metrics;
+
+import dev.odradek.base.disk.DiskActivity;
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.measure.Timer;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.node.LogDirectories;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// What the logs tell.
+public final class LogGauges {
+    private static final String MANAGER = "kafka.log:type=LogManager,name=";
+    private static final String OWN_MANAGER = "odradek.log:type=LogManager,name=";
+    private static final String EACH = "kafka.log:type=Log,name=%s,topic=*,partition=*";
+
+    /// Of each log, by the name of the metric.
+    private static final Map<String, Function<PartitionLog, Number>> VALUES =
+            Map.of(
+                    "NumLogSegments", PartitionLog::segmentCount,
+                    "LogStartOffset", PartitionLog::logStartOffset,
+                    "LogEndOffset", PartitionLog::logEndOffset,
+                    "Size", PartitionLog::sizeBytes,
+                    "RetentionSizeInPercent", LogGauges::percentOfRetention);
+
+    private LogGauges() {}
+
+    public static void add(Metrics metrics, LogDirectories logs) {
+        metrics.gauge("odradek.log:type=WriteBack,name=UnflushedMs", logs::unflushedMs);
+        CleanerGauges.perDirectory(
+                metrics, "odradek.log:type=WriteBack,name=WindowMs", logs, logs::flushWindowMs);
+        metrics.gauge(MANAGER + "OfflineLogDirectoryCount", logs::offlineCount);
+        metrics.gauge(
+                MANAGER + "CordonedLogDirectoryCount",
+                () -> (int) logs.paths().stream().filter(logs::isCordoned).count());
+        CleanerGauges.perDirectory(
+                metrics,
+                MANAGER + "LogDirectoryOffline",
+                logs,
+                path -> logs.isOffline(path) ? 1 : 0);
+        CleanerGauges.perDirectory(
+                metrics,
+                MANAGER + "LogDirectoryCordoned",
+                logs,
+                path -> logs.isCordoned(path) ? 1 : 0);
+        CleanerGauges.add(metrics, logs);
+        var current =
+                new PartitionSources<PartitionLog>(
+                        logs::all, logs::get, PartitionLog::topicPartition);
+        // Copies on their way into another directory.
+        var futures =
+                new PartitionSources<PartitionLog>(
+                        logs::futures, logs::future, PartitionLog::topicPartition);
+        VALUES.forEach((name, value) -> {
+            metrics.addAll(EACH.formatted(name), current.source(value));
+            metrics.addAll(
+                    EACH.formatted(name) + ",is-future=*", new FutureSource(futures.source(value)));
+        });
+    }
+
+    /// Adds the stalls of the log directories and of the metadata directory.
+    public static void addStalls(Metrics metrics, List<DiskActivity> directories) {
+        metrics.gauge(
+                OWN_MANAGER + "StalledLogDirectoryCount",
+                () -> (int) directories.stream().filter(each -> each.stall() != null).count());
+        metrics.addAll(
+                OWN_MANAGER + "LogDirectoryStalledMs,logDirectory=*",
+                visitor -> {
+                    for (DiskActivity each : directories) {
+                        visitor.metric(
+                                new Metric.Gauge(each::stalledMs), each.directory().toString());
+                    }
+                });
+    }
+
+    /// What each node has: the log of the cluster's metadata, which is in no directory of
+    /// partitions, and how long the devices take.
+    public static void addMetadata(Metrics metrics, PartitionLog log, Timer flushes) {
+        metrics.add("kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs", flushes);
+        String partition = String.valueOf(log.topicPartition().partition());
+        VALUES.forEach((name, value) ->
+                metrics.gauge(
+                        EACH.formatted(name)
+                                .replace("topic=*", "topic=" + log.topicPartition().topic())
+                                .replace("partition=*", "partition=" + partition),
+                        () -> value.apply(log)));
+    }
+
+    /// The size of the log, of what `retention.bytes` lets it keep; 0 where that is not set.
+    private static int percentOfRetention(PartitionLog log) {
+        long keptBytes = log.config().retention().retentionBytes();
+        return keptBytes <= 0 ? 0 : (int) (100 * log.sizeBytes() / keptBytes);
+    }
+}

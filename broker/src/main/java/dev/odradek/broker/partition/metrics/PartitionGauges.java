@@ -1,0 +1,142 @@
+package dev.odradek.broker.partition.metrics;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.Leadership.Leading;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.log.PartitionLog;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/// How the replicas of partitions are, each by itself and all of this broker together.
+public final class PartitionGauges {
+    private static final String PARTITION =
+            "kafka.cluster:type=Partition,name=%s,topic=*,partition=*";
+    private static final String REPLICAS = "kafka.server:type=ReplicaManager,name=";
+
+    /// By so much a transaction may outlast the longest timeout before it counts as late: Kafka's
+    /// ProducerStateManager.LATE_TRANSACTION_BUFFER_MS.
+    private static final long LATE_AFTER_MS = 5 * 60_000;
+
+    private final Metrics metrics;
+    private final Partitions partitions;
+    private final PartitionSources<Partition> sources;
+
+    private PartitionGauges(Metrics metrics, Partitions partitions) {
+        this.metrics = metrics;
+        this.partitions = partitions;
+        this.sources =
+                new PartitionSources<>(partitions::all, partitions::get, Partition::topicPartition);
+    }
+
+    /// @param offlineReplicas how many replicas of this broker are not among `partitions`, since
+    ///   their logs are not available
+    /// @param transactionMsMax `transaction.max.timeout.ms`
+    public static void add(
+            Metrics metrics,
+            Partitions partitions,
+            BrokerMeters meters,
+            IntSupplier offlineReplicas,
+            Clock clock,
+            LongSupplier transactionMsMax) {
+        var gauges = new PartitionGauges(metrics, partitions);
+        gauges.addEach();
+        gauges.addCounts(offlineReplicas, clock, transactionMsMax);
+        metrics.add(REPLICAS + "IsrExpandsPerSec", meters.isrExpands());
+        metrics.add(REPLICAS + "IsrShrinksPerSec", meters.isrShrinks());
+        metrics.add(REPLICAS + "FailedIsrUpdatesPerSec", meters.failedIsrUpdates());
+    }
+
+    private void addEach() {
+        ofLeader("UnderReplicated", (leading, _) -> isUnderReplicated(leading) ? 1 : 0);
+        ofLeader("InSyncReplicasCount", (leading, _) -> leading.isr().size());
+        ofLeader("UnderMinIsr", (leading, log) -> spareReplicas(leading, log) < 0 ? 1 : 0);
+        ofLeader("AtMinIsr", (leading, log) -> spareReplicas(leading, log) == 0 ? 1 : 0);
+        ofLeader("ReplicasCount", (leading, _) -> leading.replicas().size());
+        each(
+                "LastStableOffsetLag",
+                partition -> {
+                    PartitionLog log = partition.log();
+                    return log.highWatermark() - log.lastStableOffset();
+                });
+    }
+
+    /// @param value what the leader says; others say 0
+    private void ofLeader(String name, BiFunction<Leading, PartitionLog, Integer> value) {
+        each(
+                name,
+                partition ->
+                        partition.leadership() instanceof Leading leading
+                                ? value.apply(leading, partition.log())
+                                : 0);
+    }
+
+    private void each(String name, Function<Partition, Number> value) {
+        metrics.addAll(PARTITION.formatted(name), sources.source(value));
+    }
+
+    private void addCounts(
+            IntSupplier offlineReplicas, Clock clock, LongSupplier transactionMsMax) {
+        metrics.gauge(
+                REPLICAS + "PartitionCount",
+                () -> partitions.all().size() + offlineReplicas.getAsInt());
+        metrics.gauge(REPLICAS + "OfflineReplicaCount", offlineReplicas::getAsInt);
+        metrics.gauge(
+                REPLICAS + "ProducerIdCount",
+                () ->
+                        partitions.all().stream()
+                                .mapToInt(partition -> partition.log().producerCount())
+                                .sum());
+        led("LeaderCount", _ -> true);
+        led("ReassigningPartitions", Partition::isReassigning);
+        led(
+                "PartitionsWithLateTransactionsCount",
+                partition -> {
+                    long lastMs = partition.log().oldestTransactionMs();
+                    return lastMs > 0
+                            && clock.wallMs() - lastMs
+                                    > transactionMsMax.getAsLong() + LATE_AFTER_MS;
+                });
+        ledWith("UnderReplicatedPartitions", (leading, _) -> isUnderReplicated(leading));
+        ledWith("UnderMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) < 0);
+        ledWith("AtMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) == 0);
+    }
+
+    /// Counts the partitions led here of which `counts` is true.
+    private void led(String name, Predicate<Partition> counts) {
+        metrics.gauge(
+                REPLICAS + name,
+                () -> {
+                    int found = 0;
+                    for (Partition partition : partitions.all()) {
+                        if (partition.leadership() instanceof Leading && counts.test(partition)) {
+                            found++;
+                        }
+                    }
+                    return found;
+                });
+    }
+
+    private void ledWith(String name, BiFunction<Leading, PartitionLog, Boolean> counts) {
+        led(
+                name,
+                partition ->
+                        partition.leadership() instanceof Leading leading
+                                && counts.apply(leading, partition.log()));
+    }
+
+    private static boolean isUnderReplicated(Leading leading) {
+        return leading.isr().size() < leading.replicas().size();
+    }
+
+    /// How many in-sync replicas there are beyond those that a commit takes; below 0 nothing is
+    /// committed.
+    private static int spareReplicas(Leading leading, PartitionLog log) {
+        return leading.isr().size() - leading.minInsync(log.config().replicas());
+    }
+}

@@ -1,0 +1,63 @@
+package dev.odradek.broker.partition.metrics;
+
+import dev.odradek.wire.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/// Several numbers of each partition, read in one go. Many partitions do not fit a processor's
+/// cache: who went through all of them for each number would mostly wait for memory.
+public final class PartitionTable {
+    /// So many stay in the cache while their columns are read, each in a short loop in which the
+    /// processor fetches ahead.
+    private static final int ROWS_AT_ONCE = 128;
+
+    private final String[] topics;
+    private final int[] indexes;
+    private final long[][] columns;
+
+    /// @param all what there is of each partition; may change meanwhile
+    /// @param values one for each column
+    public <T> PartitionTable(
+            Collection<? extends T> all,
+            Function<T, TopicPartition> id,
+            List<ToLongFunction<T>> values) {
+        List<T> rows = new ArrayList<>(all);
+        topics = new String[rows.size()];
+        indexes = new int[rows.size()];
+        columns = new long[values.size()][rows.size()];
+        for (int from = 0; from < rows.size(); from += ROWS_AT_ONCE) {
+            int until = Math.min(rows.size(), from + ROWS_AT_ONCE);
+            for (int row = from; row < until; row++) {
+                TopicPartition partition = id.apply(rows.get(row));
+                topics[row] = partition.topic();
+                indexes[row] = partition.partition();
+            }
+            for (int column = 0; column < columns.length; column++) {
+                ToLongFunction<T> value = values.get(column);
+                for (int row = from; row < until; row++) {
+                    columns[column][row] = value.applyAsLong(rows.get(row));
+                }
+            }
+        }
+    }
+
+    public int rows() {
+        return topics.length;
+    }
+
+    public String topic(int row) {
+        return topics[row];
+    }
+
+    /// Of the partition within its topic.
+    public int index(int row) {
+        return indexes[row];
+    }
+
+    public long value(int row, int column) {
+        return columns[column][row];
+    }
+}

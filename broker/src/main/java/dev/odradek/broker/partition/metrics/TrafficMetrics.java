@@ -1,0 +1,65 @@
+package dev.odradek.broker.partition.metrics;
+
+import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.KeyedMetrics;
+import dev.odradek.base.measure.Meter;
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricSource;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.TopicMeters;
+import dev.odradek.broker.partition.Traffic;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What goes in and out of topics: Kafka's `BrokerTopicMetrics`.
+public final class TrafficMetrics {
+    private static final String NAMES = "kafka.server:type=BrokerTopicMetrics,name=";
+    private static final String REQUESTS = "kafka.network:type=RequestMetrics,name=";
+
+    private TrafficMetrics() {}
+
+    public static void add(Metrics metrics, BrokerMeters meters) {
+        for (Traffic kind : Traffic.values()) {
+            metrics.add(NAMES + kind.metric(), meters.traffic(kind));
+            if (kind.scope() != Traffic.Scope.BROKER) {
+                metrics.addAll(NAMES + kind.metric() + ",topic=*", new OfTopics(meters, kind));
+            }
+        }
+    }
+
+    /// Adds the cost of rewriting batches, counting only those that needed it. A fetch never does,
+    /// since clients that old are not supported.
+    public static void addConversions(Metrics metrics, BatchAppender appender) {
+        Histogram none = appender.noConversions();
+        metrics.addAll(
+                REQUESTS + "MessageConversionsTimeMs,request=*",
+                new KeyedMetrics(Map.of("Produce", appender::conversionMs, "Fetch", () -> none)));
+        metrics.addAll(
+                REQUESTS + "TemporaryMemoryBytes,request=*",
+                new KeyedMetrics(
+                        Map.of("Produce", appender::conversionBytes, "Fetch", () -> none)));
+    }
+
+    /// Of each topic that had such traffic.
+    private record OfTopics(BrokerMeters meters, Traffic kind) implements MetricSource {
+        @Override
+        public void forEach(Visitor visitor) {
+            meters.topics()
+                    .forEach((topic, each) -> {
+                        Meter meter = each.find(kind);
+                        if (meter != null) {
+                            visitor.metric(meter, topic);
+                        }
+                    });
+        }
+
+        @Override
+        public @Nullable Metric find(List<String> values) {
+            TopicMeters topic = meters.topics().get(values.getFirst());
+            return topic == null ? null : topic.find(kind);
+        }
+    }
+}

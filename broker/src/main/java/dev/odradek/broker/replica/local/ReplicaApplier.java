@@ -1,0 +1,429 @@
+package dev.odradek.broker.replica.local;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.Replicator;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.node.LogChanges;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.node.OfflineDirectory;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.DirectoryId;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.LocalReplicaChanges;
+import dev.odradek.metadata.LocalReplicaChanges.LocalReplica;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.metadata.TopicImage;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the replicas of this node what the cluster says they are: creates and deletes logs, begins
+/// and ends to lead.
+@OwnedBy("the metadata queue")
+public final class ReplicaApplier implements MetadataPublisher.Subscriber {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.metadata.ReplicaApplier");
+    private static final BugLog bugs = new BugLog(log);
+
+    private final ReplicaContext context;
+    private final Replicator replicator;
+    private final int brokerId;
+    private final LogDirectories logs;
+    private final Partitions partitions;
+    private final LogConfigs configs;
+    private final DirectoryAssignments assignments;
+    private final LongSupplier brokerEpoch;
+    // Whether the first image was applied: what it holds was there before this process.
+    private boolean started;
+    // Hosted once, until their log directory failed, with their topics' ids.
+    private final Map<TopicPartition, Uuid> lost = new HashMap<>();
+    // Those whose logs cannot be created yet: they wait for space, descriptors, a disk or a leader.
+    private final Set<TopicPartition> unmade = new HashSet<>();
+    private final GoneLogs goneLogs;
+    // Not served, since their logs are not available; counted by whoever wants to know.
+    private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
+
+    /// The settings of a topic's logs.
+    @FunctionalInterface
+    public interface LogConfigs {
+        LogConfig of(ClusterImage image, String topic);
+    }
+
+    /// @param brokerEpoch of this broker's registration; -1 while there is none
+    public ReplicaApplier(
+            ReplicaContext context,
+            Replicator replicator,
+            LogDirectories logs,
+            Partitions partitions,
+            LogConfigs configs,
+            DirectoryAssignments assignments,
+            LongSupplier brokerEpoch) {
+        this.context = context;
+        this.replicator = replicator;
+        this.brokerId = context.brokerId();
+        this.logs = logs;
+        this.goneLogs = new GoneLogs(brokerId, logs);
+        this.partitions = partitions;
+        this.configs = configs;
+        this.assignments = assignments;
+        this.brokerEpoch = brokerEpoch;
+    }
+
+    @Override
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        LocalReplicaChanges changes = LocalReplicaChanges.of(delta.topics(), brokerId);
+        Function<String, LogConfig> settings = settings(image);
+        changes.deleted().forEach(this::close);
+        logs.changes().delete(changes.deleted());
+        topics(changes.deleted()).forEach(topic -> forgetTraffic(topic, image));
+        boolean mayLead = !isOfEarlierLife(image);
+        changes.leaders().forEach((id, replica) -> apply(id, replica, image, settings, mayLead));
+        changes.followers().forEach((id, replica) -> apply(id, replica, image, settings, true));
+        topics(changes.followers().keySet())
+                .forEach(topic -> {
+                    if (hosted(topic, image).noneMatch(Partition::isLed)) {
+                        context.meters().leadNone(topic);
+                    }
+                });
+        replicator.apply();
+        tellWhoWaits(image);
+        if (started && !recordsDirectories(delta.before()) && recordsDirectories(image)) {
+            reportDirectories();
+        }
+        started = true;
+    }
+
+    private static boolean recordsDirectories(ClusterImage image) {
+        return image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
+    }
+
+    /// Reports the directory of each replica; the controller could not record it before the
+    /// upgrade.
+    private void reportDirectories() {
+        for (Partition partition : partitions.all()) {
+            Uuid directory = logs.directoryIdOf(partition.log());
+            if (directory != null) {
+                assignments.assign(
+                        partition.topicId(),
+                        partition.topicPartition().partition(),
+                        directory,
+                        () -> {});
+            }
+        }
+    }
+
+    private static Set<String> topics(Set<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    }
+
+    /// Before partitions of a new topic of that name are made.
+    private void forgetTraffic(String topic, ClusterImage image) {
+        if (hosted(topic, image).findAny().isEmpty()) {
+            context.meters().forget(topic);
+        }
+    }
+
+    /// The partitions of a topic that are here.
+    private Stream<Partition> hosted(String topic, ClusterImage image) {
+        TopicImage known = image.topics().topic(topic);
+        return known == null
+                ? Stream.empty()
+                : known.partitions().keySet().stream()
+                        .flatMap(index ->
+                                Stream.ofNullable(
+                                        partitions.get(new TopicPartition(topic, index))));
+    }
+
+    /// One for all partitions of a topic: they come in thousands.
+    private Function<String, LogConfig> settings(ClusterImage image) {
+        Map<String, LogConfig> known = new HashMap<>();
+        return topic -> known.computeIfAbsent(topic, t -> configs.of(image, t));
+    }
+
+    /// Tries again to make the logs that could not be made; every now and then, between two images.
+    ///
+    /// @param image the newest that is applied
+    /// @return those that are served from now on
+    public Collection<TopicPartition> makeMissing(ClusterImage image) {
+        if (unmade.isEmpty()) {
+            return List.of();
+        }
+        List<TopicPartition> made = new ArrayList<>();
+        Function<String, LogConfig> settings = settings(image);
+        for (TopicPartition id : List.copyOf(unmade)) {
+            TopicImage topic = image.topics().topic(id.topic());
+            PartitionRegistration registration =
+                    topic == null ? null : topic.partition(id.partition());
+            if (topic == null
+                    || registration == null
+                    || !registration.replicas().contains(brokerId)) {
+                forgetUnmade(id);
+                continue;
+            }
+            var replica = new LocalReplica(topic.id(), registration, true, true);
+            boolean leads = registration.leader() == brokerId;
+            apply(id, replica, image, settings, !leads || !isOfEarlierLife(image));
+            if (!unmade.contains(id)) {
+                made.add(id);
+            }
+        }
+        replicator.apply();
+        tellWhoWaits(image);
+        return made;
+    }
+
+    /// Whether the replica's log cannot be made before another one leads.
+    private boolean waits(
+            TopicPartition id,
+            LocalReplica replica,
+            ClusterImage image,
+            Function<String, LogConfig> settings) {
+        boolean waits =
+                partitions.get(id) == null
+                        && logs.get(id) == null
+                        && goneLogs.mustWait(
+                                id,
+                                replica.partition(),
+                                isNew(id, replica),
+                                image,
+                                !isOfEarlierLife(image),
+                                () ->
+                                        settings.apply(id.topic())
+                                                .replicas()
+                                                .uncleanLeaderElection());
+        if (waits) {
+            unmade.add(id);
+        }
+        return waits;
+    }
+
+    private void tellWhoWaits(ClusterImage image) {
+        if (!isOfEarlierLife(image)) {
+            goneLogs.tell();
+        }
+    }
+
+    /// Whether the image is of a time before this broker registered. What it led then it does not
+    /// lead now, though its log may be further than that image: the controller took those
+    /// leaderships away with the registration.
+    private boolean isOfEarlierLife(ClusterImage image) {
+        BrokerRegistration registration = image.broker(brokerId);
+        return registration != null && registration.epoch() != brokerEpoch.getAsLong();
+    }
+
+    /// A log directory has failed: from now on whoever asks for its partitions is answered with
+    /// KAFKA_STORAGE_ERROR, and they are not made again elsewhere.
+    public void onOffline(OfflineDirectory directory) {
+        for (TopicPartition id : directory.partitions()) {
+            Partition hosted = partitions.get(id);
+            // A log that has just moved there may not be the partition's yet.
+            if (hosted != null
+                    && (logs.get(id) == null
+                            || directory.path().equals(hosted.log().directory().getParent()))) {
+                lost.put(id, hosted.topicId());
+                drop(id);
+            }
+        }
+        log.warn(
+                "{} partitions are offline with log directory {}",
+                directory.partitions().size(),
+                directory.path());
+    }
+
+    private void forgetUnmade(TopicPartition id) {
+        unmade.remove(id);
+        goneLogs.forget(id);
+    }
+
+    /// How many replicas of this node are not served, since their logs are not available; any
+    /// thread.
+    public int offlineReplicas() {
+        return offline.size();
+    }
+
+    private void close(TopicPartition id) {
+        forgetUnmade(id);
+        offline.remove(id);
+        replicator.leave(id);
+        Partition gone = partitions.remove(id);
+        if (gone != null) {
+            gone.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+    }
+
+    private void apply(
+            TopicPartition id,
+            LocalReplica replica,
+            ClusterImage image,
+            Function<String, LogConfig> settings,
+            boolean isOfThisLife) {
+        if (waits(id, replica, image, settings)) {
+            return;
+        }
+        try {
+            Partition partition = hosted(id, replica, settings);
+            if (partition == null) {
+                unmade.add(id);
+                if (logs.changes().isStalled(id)) {
+                    letOthersServe(id, replica);
+                }
+                return;
+            }
+            if (isOfThisLife) {
+                partition.apply(replica.partition());
+            }
+            replicator.follow(partition);
+            unmade.remove(id);
+            offline.remove(id);
+        } catch (LogFailureException e) {
+            if (unmade.contains(id)) {
+                log.debug("The log of {} is still not available", id, e);
+            } else {
+                log.error("The log of {} is not available: {}", id, e.getMessage());
+            }
+            drop(id);
+            if (e.getCause() instanceof IOException cause && DiskTrouble.of(cause).passes()) {
+                unmade.add(id);
+                letOthersServe(id, replica);
+            }
+        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+            bugs.report("applying metadata to partition " + id, bug);
+            drop(id);
+        }
+    }
+
+    /// Until there is a log here, another replica is to lead, and nobody is to wait for this one.
+    private void letOthersServe(TopicPartition id, LocalReplica replica) {
+        PartitionRegistration registration = replica.partition();
+        if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
+            assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
+        }
+    }
+
+    /// From now on whoever asks for the partition is answered with KAFKA_STORAGE_ERROR, since it is
+    /// not hosted.
+    private void drop(TopicPartition id) {
+        offline.add(id);
+        replicator.leave(id);
+        Partition broken = partitions.remove(id);
+        if (broken != null) {
+            broken.close(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+    }
+
+    /// @return null while its log waits for a disk
+    private @Nullable Partition hosted(
+            TopicPartition id, LocalReplica replica, Function<String, LogConfig> settings) {
+        Partition known = partitions.get(id);
+        if (known != null && known.topicId().equals(replica.topicId())) {
+            return known;
+        }
+        LogChanges changes = logs.changes();
+        if (changes.isPending(id)) {
+            return null;
+        }
+        PartitionLog found = logs.get(id);
+        if (found != null
+                && !found.topicId().equals(replica.topicId())
+                && !changes.run(id, () -> adoptOrSetAside(found, replica.topicId()))) {
+            return null;
+        }
+        PartitionLog existing = logs.get(id);
+        LogConfig config = settings.apply(id.topic());
+        Uuid assigned = replica.partition().directory(brokerId);
+        if (existing == null) {
+            boolean placeless =
+                    assigned != null && DirectoryId.isReserved(assigned) && isNew(id, replica);
+            existing = changes.create(id, replica.topicId(), config, placeless ? null : assigned);
+            if (existing == null) {
+                return null;
+            }
+        } else {
+            existing.reconfigure(config);
+        }
+        Uuid directory = logs.directoryIdOf(existing);
+        if (directory != null && unmade.contains(id)) {
+            // A late log may have been reported as lost, which the image need not show yet.
+            assignments.restore(replica.topicId(), id.partition(), directory);
+        } else if (directory != null && !directory.equals(assigned)) {
+            assignments.assign(replica.topicId(), id.partition(), directory, () -> {});
+        }
+        var partition = new Partition(context, existing);
+        partitions.add(partition);
+        if (logs.future(id) != null) {
+            changes.run(id, () -> logs.moves().resume(id));
+        }
+        return partition;
+    }
+
+    /// A power cut right after its creation leaves a log that is empty and does not know its topic:
+    /// it may be of this one as well.
+    ///
+    /// Any other is of a topic that was deleted and created again while the node was down, or never
+    /// learnt its id. As in Kafka, it is set aside and not deleted.
+    private void adoptOrSetAside(PartitionLog found, Uuid topicId) {
+        boolean isBlank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
+        if (!isBlank || !found.assignTopicId(topicId)) {
+            logs.setAside(found.topicPartition());
+        }
+    }
+
+    /// Whether this broker can never have had a log of the replica.
+    private boolean isNew(TopicPartition id, LocalReplica replica) {
+        return started && replica.isNew() && !replica.topicId().equals(lost.get(id));
+    }
+
+    /// Sets the logs aside of partitions that the cluster no longer puts on this node: topics
+    /// deleted while it was down, or a directory of another cluster. Their files stay, as with
+    /// Kafka. Once, after the first image was applied.
+    public void setStraysAside(ClusterImage image) {
+        List<TopicPartition> strays =
+                logs.all().stream()
+                        .map(PartitionLog::topicPartition)
+                        .filter(id -> partitions.get(id) == null && !unmade.contains(id))
+                        .filter(id -> !isOurs(image, id))
+                        .toList();
+        logs.changes().setAside(strays);
+    }
+
+    private boolean isOurs(ClusterImage image, TopicPartition id) {
+        var registration = image.topics().partition(id.topic(), id.partition());
+        return registration != null && registration.replicas().contains(brokerId);
+    }
+
+    /// Gives the logs of `topics` the settings that they have now. Those of a topic that is deleted
+    /// keep what they had: it says how long their files wait.
+    void reconfigure(ClusterImage image, Set<String> topics) {
+        Map<String, LogConfig> known = new HashMap<>();
+        for (Partition partition : partitions.all()) {
+            String topic = partition.topicPartition().topic();
+            if (topics.contains(topic) && image.topics().topic(partition.topicId()) != null) {
+                partition.reconfigure(known.computeIfAbsent(topic, t -> configs.of(image, t)));
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.odradek.broker.request.config;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.request.config.ConfigRequestChecks.Asked;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.AlterConfigsRequest;
+import dev.odradek.wire.message.AlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.AlterConfigsResponse;
+import dev.odradek.wire.message.AlterConfigsResponse.AlterConfigsResourceResponse;
+import dev.odradek.wire.message.Apis;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// AlterConfigs: replaces all configs of resources. What this broker refuses is answered here, the
+/// rest by the controller; the answer keeps the order of the request.
+public final class AlterConfigsHandler
+        implements RequestHandler<AlterConfigsRequest, AlterConfigsResponse> {
+    private final ConfigRequestChecks checks;
+    private final ControllerChannel controller;
+
+    /// @param node the configuration of this node that holds right now
+    public AlterConfigsHandler(
+            Supplier<BrokerConfig> node,
+            Supplier<ClusterImage> image,
+            ControllerChannel controller) {
+        this.checks = new ConfigRequestChecks(node, image);
+        this.controller = controller;
+    }
+
+    @Override
+    public Api<AlterConfigsRequest, AlterConfigsResponse> api() {
+        return Apis.ALTER_CONFIGS;
+    }
+
+    @Override
+    public Set<ListenerRole> listeners() {
+        return Set.of(ListenerRole.BROKER, ListenerRole.CONTROLLER);
+    }
+
+    @Override
+    public boolean isForwardable() {
+        return true;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            AlterConfigsRequest request,
+            Reply<AlterConfigsResponse> reply) {
+        if (context.role() == ListenerRole.CONTROLLER) {
+            controller.forward(api(), context, request, reply::send);
+            return;
+        }
+        Map<ConfigResource, Integer> counts = new HashMap<>();
+        for (AlterConfigsResource resource : request.resources()) {
+            counts.merge(key(resource), 1, Integer::sum);
+        }
+        List<ApiError> refused = new ArrayList<>();
+        var rest = new AlterConfigsRequest().validateOnly(request.validateOnly());
+        for (AlterConfigsResource resource : request.resources()) {
+            ApiError error =
+                    counts.getOrDefault(key(resource), 0) > 1
+                            ? ConfigRequestChecks.twice()
+                            : check(resource);
+            refused.add(error);
+            if (!error.isFailure()) {
+                rest.resources().add(resource);
+            }
+        }
+        if (rest.resources().isEmpty()) {
+            reply.send(merge(request, refused, new AlterConfigsResponse()));
+            return;
+        }
+        controller.forward(
+                api(), context, rest, answer -> reply.send(merge(request, refused, answer)));
+    }
+
+    private static ConfigResource key(AlterConfigsResource resource) {
+        return new ConfigResource(
+                ConfigResource.Type.of(resource.resourceType()), resource.resourceName());
+    }
+
+    private ApiError check(AlterConfigsResource resource) {
+        List<Asked> asked = new ArrayList<>();
+        for (var config : resource.configs()) {
+            asked.add(new Asked(config.name(), (byte) 0, config.value()));
+        }
+        return checks.check(resource.resourceType(), resource.resourceName(), asked, true);
+    }
+
+    /// The controller answers what it was passed in the order of the request.
+    private static AlterConfigsResponse merge(
+            AlterConfigsRequest request, List<ApiError> refused, AlterConfigsResponse answer) {
+        var answered = new ArrayDeque<>(answer.responses());
+        List<AlterConfigsResourceResponse> all = new ArrayList<>();
+        for (int i = 0; i < refused.size(); i++) {
+            AlterConfigsResource resource = request.resources().get(i);
+            ApiError error = refused.get(i);
+            if (error.isFailure()) {
+                all.add(
+                        new AlterConfigsResourceResponse()
+                                .resourceType(resource.resourceType())
+                                .resourceName(resource.resourceName())
+                                .errorCode(error.code().code())
+                                .errorMessage(error.message()));
+            } else if (!answered.isEmpty()) {
+                all.add(answered.remove());
+            }
+        }
+        return answer.responses(all);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.odradek.broker.request.config;
+
+import dev.odradek.base.text.LoggerLevels;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.request.config.ConfigRequestChecks.Asked;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsResponse;
+import dev.odradek.wire.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// IncrementalAlterConfigs: sets, deletes, appends to and subtracts from single configs. What this
+/// node refuses, and levels of its loggers, are answered here, the rest by the controller; the
+/// answer keeps the order of the request.
+public final class IncrementalAlterConfigsHandler
+        implements RequestHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
+    private final ConfigRequestChecks checks;
+    private final LoggerChanges loggers;
+    private final ControllerChannel controller;
+
+    /// @param node the configuration of this node that holds right now
+    public IncrementalAlterConfigsHandler(
+            Supplier<BrokerConfig> node,
+            Supplier<ClusterImage> image,
+            LoggerLevels loggers,
+            ControllerChannel controller) {
+        this.checks = new ConfigRequestChecks(node, image);
+        this.loggers = new LoggerChanges(() -> node.get().nodeId(), loggers);
+        this.controller = controller;
+    }
+
+    @Override
+    public Api<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> api() {
+        return Apis.INCREMENTAL_ALTER_CONFIGS;
+    }
+
+    @Override
+    public Set<ListenerRole> listeners() {
+        return Set.of(ListenerRole.BROKER, ListenerRole.CONTROLLER);
+    }
+
+    @Override
+    public boolean isForwardable() {
+        return true;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            IncrementalAlterConfigsRequest request,
+            Reply<IncrementalAlterConfigsResponse> reply) {
+        Map<ConfigResource, Integer> counts = new HashMap<>();
+        for (AlterConfigsResource resource : request.resources()) {
+            counts.merge(key(resource), 1, Integer::sum);
+        }
+        List<Optional<ApiError>> answered = new ArrayList<>();
+        var rest = new IncrementalAlterConfigsRequest().validateOnly(request.validateOnly());
+        for (AlterConfigsResource resource : request.resources()) {
+            boolean isTwice = counts.getOrDefault(key(resource), 0) > 1;
+            var answer = answer(context.role(), resource, isTwice, request.validateOnly());
+            answered.add(answer);
+            if (answer.isEmpty()) {
+                rest.resources().add(resource);
+            }
+        }
+        if (rest.resources().isEmpty()) {
+            reply.send(merge(request, answered, new IncrementalAlterConfigsResponse()));
+            return;
+        }
+        controller.forward(
+                api(), context, rest, answer -> reply.send(merge(request, answered, answer)));
+    }
+
+    /// What this node answers by itself; empty where the controller is to answer. Of what comes to
+    /// a controller's listener that is the loggers alone.
+    private Optional<ApiError> answer(
+            ListenerRole role,
+            AlterConfigsResource resource,
+            boolean isTwice,
+            boolean validateOnly) {
+        boolean isLogger = key(resource).type() == ConfigResource.Type.BROKER_LOGGER;
+        if (role == ListenerRole.CONTROLLER && !isLogger) {
+            return Optional.empty();
+        }
+        ApiError error = isTwice ? ConfigRequestChecks.twice() : check(resource);
+        if (error.isFailure()) {
+            return Optional.of(error);
+        }
+        return isLogger ? Optional.of(loggers.apply(resource, validateOnly)) : Optional.empty();
+    }
+
+    private static ConfigResource key(AlterConfigsResource resource) {
+        return new ConfigResource(
+                ConfigResource.Type.of(resource.resourceType()), resource.resourceName());
+    }
+
+    private ApiError check(AlterConfigsResource resource) {
+        List<Asked> asked = new ArrayList<>();
+        for (var config : resource.configs()) {
+            asked.add(new Asked(config.name(), config.configOperation(), config.value()));
+        }
+        return checks.check(resource.resourceType(), resource.resourceName(), asked, false);
+    }
+
+    /// The controller answers what it was passed in the order of the request.
+    private static IncrementalAlterConfigsResponse merge(
+            IncrementalAlterConfigsRequest request,
+            List<Optional<ApiError>> answered,
+            IncrementalAlterConfigsResponse answer) {
+        var fromController = new ArrayDeque<>(answer.responses());
+        List<AlterConfigsResourceResponse> all = new ArrayList<>();
+        for (int i = 0; i < answered.size(); i++) {
+            AlterConfigsResource resource = request.resources().get(i);
+            if (answered.get(i).isPresent()) {
+                ApiError error = answered.get(i).get();
+                all.add(
+                        new AlterConfigsResourceResponse()
+                                .resourceType(resource.resourceType())
+                                .resourceName(resource.resourceName())
+                                .errorCode(error.code().code())
+                                .errorMessage(error.message()));
+            } else if (!fromController.isEmpty()) {
+                all.add(fromController.remove());
+            }
+        }
+        return answer.responses(all);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.odradek.broker.request.config;
+
+import dev.odradek.base.text.LoggerLevels;
+import dev.odradek.broker.config.admin.ConfigChange.Operation;
+import dev.odradek.controller.spi.ApiError;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
+import dev.odradek.wire.message.IncrementalAlterConfigsRequest.AlterableConfig;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Changes levels of this node's loggers as an administrator asks for it; all that one request asks
+/// for, or nothing. Source: KIP-412, Kafka RuntimeLoggerManager.
+final class LoggerChanges {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.request.LoggerChanges");
+    private static final List<String> LEVELS =
+            List.of("FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
+
+    private final IntSupplier nodeId;
+    private final LoggerLevels loggers;
+
+    LoggerChanges(IntSupplier nodeId, LoggerLevels loggers) {
+        this.nodeId = nodeId;
+        this.loggers = loggers;
+    }
+
+    ApiError apply(AlterConfigsResource resource, boolean validateOnly) {
+        ApiError error = checkNode(resource.resourceName());
+        Set<String> names = loggers.all().keySet();
+        for (AlterableConfig change : resource.configs()) {
+            if (error.isFailure()) {
+                return error;
+            }
+            error = check(change, names);
+        }
+        if (!error.isFailure() && !validateOnly) {
+            resource.configs().forEach(this::apply);
+        }
+        return error;
+    }
+
+    private ApiError checkNode(String name) {
+        try {
+            int own = nodeId.getAsInt();
+            return Integer.parseInt(name) == own
+                    ? ApiError.NONE
+                    : invalid("Unexpected node id. Expected " + own + ", but received " + name);
+        } catch (NumberFormatException _) {
+            return invalid("Node id must be an integer, but it is: " + name);
+        }
+    }
+
+    private static ApiError check(AlterableConfig change, Set<String> names) {
+        String logger = change.name();
+        Operation operation = Operation.of(change.configOperation());
+        if (operation != Operation.SET && operation != Operation.DELETE) {
+            return invalid(
+                    (operation == null ? "Operation " + change.configOperation() : operation)
+                            + " is not allowed for the BROKER_LOGGER resource: use SET or DELETE");
+        }
+        if (!names.contains(logger)) {
+            return new ApiError(
+                    ErrorCode.INVALID_CONFIG,
+                    "Logger "
+                            + logger
+                            + " does not exist! Describe the loggers of this node to see their"
+                            + " names; its own begin with dev.odradek");
+        }
+        if (operation == Operation.DELETE) {
+            return logger.equals(LoggerLevels.ROOT)
+                    ? invalid("Removing the log level of the root logger is not allowed")
+                    : ApiError.NONE;
+        }
+        return LEVELS.contains(String.valueOf(change.value()))
+                ? ApiError.NONE
+                : new ApiError(
+                        ErrorCode.INVALID_CONFIG,
+                        "Cannot set the log level of "
+                                + logger
+                                + " to "
+                                + change.value()
+                                + ": must be one of "
+                                + String.join(", ", LEVELS));
+    }
+
+    private void apply(AlterableConfig change) {
+        boolean isSet = change.configOperation() == Operation.SET.ordinal();
+        loggers.set(change.name(), isSet ? change.value() : null);
+        log.warn(
+                "The log level of {} is now {}",
+                change.name(),
+                isSet ? change.value() : "that of the start");
+    }
+
+    private static ApiError invalid(String message) {
+        return new ApiError(ErrorCode.INVALID_REQUEST, message);
+    }
+}

@@ -1,0 +1,5 @@
+/// Handlers that describe and alter configurations and logger levels.
+@NullMarked
+package dev.odradek.broker.request.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package dev.odradek.broker.request.group;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.consumer.ConsumerGroupHeartbeat;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ConsumerGroupHeartbeatRequest;
+import dev.odradek.wire.message.ConsumerGroupHeartbeatResponse;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// A member of a consumer group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-848.
+public final class ConsumerGroupHeartbeatHandler
+        implements RequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
+    private final CoordinatorRuntime<?> groups;
+    private final List<Assignor> assignors;
+    private final BooleanSupplier isServed;
+
+    /// @param assignors that members may choose
+    /// @param isServed whether this cluster has consumer groups now
+    public ConsumerGroupHeartbeatHandler(
+            CoordinatorRuntime<?> groups, List<Assignor> assignors, BooleanSupplier isServed) {
+        this.groups = groups;
+        this.assignors = List.copyOf(assignors);
+        this.isServed = isServed;
+    }
+
+    @Override
+    public Api<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> api() {
+        return Apis.CONSUMER_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            ConsumerGroupHeartbeatRequest request,
+            Reply<ConsumerGroupHeartbeatResponse> reply) {
+        ConsumerGroupHeartbeatResponse refusal =
+                isServed.getAsBoolean()
+                        ? ConsumerGroupHeartbeat.checkRequest(
+                                request, context.apiVersion(), assignors)
+                        : api().errorReply(
+                                        request,
+                                        context.apiVersion(),
+                                        ErrorCode.UNSUPPORTED_VERSION);
+        if (refusal != null) {
+            reply.send(refusal);
+        } else {
+            groups.ask(Apis.CONSUMER_GROUP_HEARTBEAT, context, request, reply::send);
+        }
+    }
+}

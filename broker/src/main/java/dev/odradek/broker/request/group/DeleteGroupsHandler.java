@@ -1,0 +1,46 @@
+package dev.odradek.broker.request.group;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteGroupsRequest;
+import dev.odradek.wire.message.DeleteGroupsResponse;
+import java.util.LinkedHashSet;
+
+/// Deletes groups without members, and what they have committed.
+public final class DeleteGroupsHandler
+        implements RequestHandler<DeleteGroupsRequest, DeleteGroupsResponse> {
+    private final CoordinatorRuntime<?> groups;
+
+    public DeleteGroupsHandler(CoordinatorRuntime<?> groups) {
+        this.groups = groups;
+    }
+
+    @Override
+    public Api<DeleteGroupsRequest, DeleteGroupsResponse> api() {
+        return Apis.DELETE_GROUPS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            DeleteGroupsRequest request,
+            Reply<DeleteGroupsResponse> reply) {
+        var parts =
+                groups.byShard(new LinkedHashSet<>(request.groupsNames())).stream()
+                        .map(ids -> new DeleteGroupsRequest().groupsNames(ids))
+                        .toList();
+        groups.askEach(
+                Apis.DELETE_GROUPS,
+                context,
+                parts,
+                deleted -> {
+                    var response = new DeleteGroupsResponse();
+                    deleted.forEach(part -> response.results().addAll(part.results()));
+                    reply.send(response);
+                });
+    }
+}

@@ -1,0 +1,87 @@
+package dev.odradek.broker.request.group;
+
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ConsumerGroupDescribeRequest;
+import dev.odradek.wire.message.ConsumerGroupDescribeResponse;
+import dev.odradek.wire.message.ShareGroupDescribeRequest;
+import dev.odradek.wire.message.ShareGroupDescribeResponse;
+import dev.odradek.wire.message.StreamsGroupDescribeRequest;
+import dev.odradek.wire.message.StreamsGroupDescribeResponse;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+
+/// Where the messages that describe one kind of groups have what all of them have.
+///
+/// @param ids of the groups that are asked for
+/// @param request for these ids
+/// @param wantsOperations whether the client asks what it may do
+/// @param refused a group with this error
+/// @param operations sets what the client may do
+public record DescribedKind<Q extends Message, R extends Message, G>(
+        Api<Q, R> api,
+        Function<Q, List<String>> ids,
+        Function<List<String>, Q> request,
+        Predicate<Q> wantsOperations,
+        Function<List<G>, R> response,
+        Function<R, List<G>> groups,
+        Function<Short, G> refused,
+        Function<G, Short> errorCode,
+        ObjIntConsumer<G> operations) {
+    public static final DescribedKind<
+                    ConsumerGroupDescribeRequest,
+                    ConsumerGroupDescribeResponse,
+                    ConsumerGroupDescribeResponse.DescribedGroup>
+            CONSUMER =
+                    new DescribedKind<>(
+                            Apis.CONSUMER_GROUP_DESCRIBE,
+                            ConsumerGroupDescribeRequest::groupIds,
+                            ids -> new ConsumerGroupDescribeRequest().groupIds(ids),
+                            ConsumerGroupDescribeRequest::includeAuthorizedOperations,
+                            groups -> new ConsumerGroupDescribeResponse().groups(groups),
+                            ConsumerGroupDescribeResponse::groups,
+                            error ->
+                                    new ConsumerGroupDescribeResponse.DescribedGroup()
+                                            .errorCode(error),
+                            ConsumerGroupDescribeResponse.DescribedGroup::errorCode,
+                            ConsumerGroupDescribeResponse.DescribedGroup::authorizedOperations);
+
+    public static final DescribedKind<
+                    ShareGroupDescribeRequest,
+                    ShareGroupDescribeResponse,
+                    ShareGroupDescribeResponse.DescribedGroup>
+            SHARE =
+                    new DescribedKind<>(
+                            Apis.SHARE_GROUP_DESCRIBE,
+                            ShareGroupDescribeRequest::groupIds,
+                            ids -> new ShareGroupDescribeRequest().groupIds(ids),
+                            ShareGroupDescribeRequest::includeAuthorizedOperations,
+                            groups -> new ShareGroupDescribeResponse().groups(groups),
+                            ShareGroupDescribeResponse::groups,
+                            error ->
+                                    new ShareGroupDescribeResponse.DescribedGroup()
+                                            .errorCode(error),
+                            ShareGroupDescribeResponse.DescribedGroup::errorCode,
+                            ShareGroupDescribeResponse.DescribedGroup::authorizedOperations);
+
+    public static final DescribedKind<
+                    StreamsGroupDescribeRequest,
+                    StreamsGroupDescribeResponse,
+                    StreamsGroupDescribeResponse.DescribedGroup>
+            STREAMS =
+                    new DescribedKind<>(
+                            Apis.STREAMS_GROUP_DESCRIBE,
+                            StreamsGroupDescribeRequest::groupIds,
+                            ids -> new StreamsGroupDescribeRequest().groupIds(ids),
+                            StreamsGroupDescribeRequest::includeAuthorizedOperations,
+                            groups -> new StreamsGroupDescribeResponse().groups(groups),
+                            StreamsGroupDescribeResponse::groups,
+                            error ->
+                                    new StreamsGroupDescribeResponse.DescribedGroup()
+                                            .errorCode(error),
+                            StreamsGroupDescribeResponse.DescribedGroup::errorCode,
+                            StreamsGroupDescribeResponse.DescribedGroup::authorizedOperations);
+}

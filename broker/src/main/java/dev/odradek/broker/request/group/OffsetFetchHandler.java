@@ -1,0 +1,127 @@
+package dev.odradek.broker.request.group;
+
+import dev.odradek.broker.coordinator.ClusterTopics;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestTopics;
+import dev.odradek.wire.message.OffsetFetchResponse;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
+import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Tells what groups have committed: one group before version 8, any number since. Source: Kafka
+/// 4.3.1 KafkaApis; KIP-709 (many groups), KIP-848 (topic ids since version 10).
+public final class OffsetFetchHandler
+        implements RequestHandler<OffsetFetchRequest, OffsetFetchResponse> {
+    private static final int MANY_GROUPS_SINCE = 8;
+    private static final int TOPIC_IDS_SINCE = 10;
+
+    private final CoordinatorRuntime<?> groups;
+    private final ClusterTopics topics;
+
+    public OffsetFetchHandler(CoordinatorRuntime<?> groups, ClusterTopics topics) {
+        this.groups = groups;
+        this.topics = topics;
+    }
+
+    @Override
+    public Api<OffsetFetchRequest, OffsetFetchResponse> api() {
+        return Apis.OFFSET_FETCH;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context, OffsetFetchRequest request, Reply<OffsetFetchResponse> reply) {
+        int version = context.apiVersion();
+        boolean byId = version >= TOPIC_IDS_SINCE;
+        OffsetFetchRequest modern =
+                version >= MANY_GROUPS_SINCE ? request : OffsetFetchVersions.modern(request);
+        var unknown = new ArrayList<List<OffsetFetchResponseTopics>>(modern.groups().size());
+        for (OffsetFetchRequestGroup group : modern.groups()) {
+            unknown.add(byId ? takeUnknown(context, group) : List.of());
+        }
+        groups.askEach(
+                Apis.OFFSET_FETCH,
+                context,
+                byGroup(modern),
+                fetched -> {
+                    var response = new OffsetFetchResponse();
+                    for (int i = 0; i < fetched.size(); i++) {
+                        OffsetFetchResponseGroup group = fetched.get(i).groups().getFirst();
+                        if (byId && group.errorCode() == ErrorCode.NONE.code()) {
+                            identify(group);
+                            group.topics().addAll(unknown.get(i));
+                        }
+                        response.groups().add(group);
+                    }
+                    reply.send(
+                            version >= MANY_GROUPS_SINCE
+                                    ? response
+                                    : OffsetFetchVersions.old(response));
+                });
+    }
+
+    private static List<OffsetFetchRequest> byGroup(OffsetFetchRequest request) {
+        if (request.groups().size() == 1) {
+            return List.of(request);
+        }
+        return request.groups().stream()
+                .map(group ->
+                        new OffsetFetchRequest()
+                                .requireStable(request.requireStable())
+                                .groups(List.of(group)))
+                .toList();
+    }
+
+    /// Gives names to the group's topics. Those that have none leave the request, and are returned
+    /// as the response has them.
+    private List<OffsetFetchResponseTopics> takeUnknown(
+            RequestContext context, OffsetFetchRequestGroup group) {
+        List<OffsetFetchRequestTopics> asked = group.topics();
+        if (asked == null) {
+            return List.of();
+        }
+        var known = new ArrayList<OffsetFetchRequestTopics>(asked.size());
+        var unknown = new ArrayList<OffsetFetchResponseTopics>();
+        for (OffsetFetchRequestTopics topic : asked) {
+            String name =
+                    context.mayResolve(topic.topicId()) ? topics.nameOf(topic.topicId()) : null;
+            if (name != null) {
+                known.add(topic.name(name));
+                continue;
+            }
+            var refused = new OffsetFetchResponseTopics().topicId(topic.topicId());
+            for (int partition : topic.partitionIndexes()) {
+                refused.partitions()
+                        .add(
+                                new OffsetFetchResponsePartitions()
+                                        .partitionIndex(partition)
+                                        .committedOffset(-1)
+                                        .errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code()));
+            }
+            unknown.add(refused);
+        }
+        group.topics(known);
+        return unknown;
+    }
+
+    /// Gives ids to topics of a whole group; those that are no more cannot be told of.
+    private void identify(OffsetFetchResponseGroup response) {
+        response.topics()
+                .removeIf(topic -> {
+                    if (topic.topicId().isZero()) {
+                        topic.topicId(topics.idOf(topic.name()));
+                    }
+                    return topic.topicId().isZero();
+                });
+    }
+}

@@ -1,0 +1,87 @@
+package dev.odradek.broker.request.group;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.groups.streams.StreamsGroupHeartbeat;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.StreamsGroupMessages;
+import dev.odradek.wire.TopicNames;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
+import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A member of a streams group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-1071.
+public final class StreamsGroupHeartbeatHandler
+        implements RequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
+    private final CoordinatorRuntime<?> groups;
+    private final BooleanSupplier isServed;
+
+    /// @param isServed whether this cluster has streams groups now
+    public StreamsGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
+        this.groups = groups;
+        this.isServed = isServed;
+    }
+
+    @Override
+    public Api<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> api() {
+        return Apis.STREAMS_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            StreamsGroupHeartbeatRequest request,
+            Reply<StreamsGroupHeartbeatResponse> reply) {
+        StreamsGroupHeartbeatResponse refusal =
+                isServed.getAsBoolean()
+                        ? checkTopics(request)
+                        : api().errorReply(
+                                        request,
+                                        context.apiVersion(),
+                                        ErrorCode.UNSUPPORTED_VERSION);
+        refusal = refusal == null ? StreamsGroupHeartbeat.checkRequest(request) : refusal;
+        if (refusal != null) {
+            reply.send(refusal);
+        } else {
+            groups.ask(Apis.STREAMS_GROUP_HEARTBEAT, context, request, reply::send);
+        }
+    }
+
+    /// @return null when the topology has only topics that it may have
+    private static @Nullable StreamsGroupHeartbeatResponse checkTopics(
+            StreamsGroupHeartbeatRequest request) {
+        List<String> prohibited = new ArrayList<>();
+        List<String> invalid = new ArrayList<>();
+        for (String name : StreamsGroupMessages.topics(request)) {
+            if (InternalTopics.isInternal(name)) {
+                prohibited.add(name);
+            } else if (!TopicNames.isLegal(name)) {
+                invalid.add(name);
+            }
+        }
+        if (!prohibited.isEmpty()) {
+            return refused(
+                    "Use of Kafka internal topics "
+                            + String.join(",", prohibited)
+                            + " in a Kafka Streams topology is prohibited.");
+        }
+        return invalid.isEmpty()
+                ? null
+                : refused(
+                        "Topic names " + String.join(",", invalid) + " are not valid topic names.");
+    }
+
+    private static StreamsGroupHeartbeatResponse refused(String message) {
+        return new StreamsGroupHeartbeatResponse()
+                .errorCode(ErrorCode.STREAMS_INVALID_TOPOLOGY.code())
+                .errorMessage(message);
+    }
+}

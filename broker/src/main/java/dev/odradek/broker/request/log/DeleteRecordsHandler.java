@@ -1,0 +1,121 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.partition.DirectoryPools;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DeleteRecordsRequest;
+import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsPartition;
+import dev.odradek.wire.message.DeleteRecordsRequest.DeleteRecordsTopic;
+import dev.odradek.wire.message.DeleteRecordsResponse;
+import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsPartitionResult;
+import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsTopicResult;
+import org.slf4j.LoggerFactory;
+
+/// DeleteRecords: moves log start offsets up, and answers once no replica that is alive has the
+/// records, or time is up.
+public final class DeleteRecordsHandler
+        implements RequestHandler<DeleteRecordsRequest, DeleteRecordsResponse> {
+    /// Stands for the high watermark.
+    private static final long ALL = -1;
+
+    private static final BugLog bugs =
+            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.DeleteRecordsHandler"));
+
+    private final PartitionLookup lookup;
+    private final DirectoryPools workers;
+
+    public DeleteRecordsHandler(PartitionLookup lookup, DirectoryPools workers) {
+        this.lookup = lookup;
+        this.workers = workers;
+    }
+
+    @Override
+    public Api<DeleteRecordsRequest, DeleteRecordsResponse> api() {
+        return Apis.DELETE_RECORDS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            DeleteRecordsRequest request,
+            Reply<DeleteRecordsResponse> reply) {
+        var answer = new DeletionAnswer(context, reply);
+        DirectoryPools.Batch batch = workers.batch();
+        var response = new DeleteRecordsResponse();
+        for (DeleteRecordsTopic topic : request.topics()) {
+            var result = new DeleteRecordsTopicResult().name(topic.name());
+            response.topics().add(result);
+            for (DeleteRecordsPartition partition : topic.partitions()) {
+                result.partitions().add(prepare(topic.name(), partition, answer, batch));
+            }
+        }
+        // Each job reports its own failure, in its partition's result.
+        batch.start(_ -> answer.allStarted(response, request.timeoutMs()));
+    }
+
+    private DeleteRecordsPartitionResult prepare(
+            String topic,
+            DeleteRecordsPartition wanted,
+            DeletionAnswer answer,
+            DirectoryPools.Batch batch) {
+        var result =
+                new DeleteRecordsPartitionResult()
+                        .partitionIndex(wanted.partitionIndex())
+                        .lowWatermark(-1);
+        if (InternalTopics.isInternal(topic)) {
+            return result.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
+        }
+        switch (lookup.find(Uuid.ZERO, topic, wanted.partitionIndex(), false)) {
+            case PartitionLookup.NotHere(ErrorCode error) -> result.errorCode(error.code());
+            case PartitionLookup.Found(var partition) ->
+                    batch.add(partition, () -> tryDelete(partition, wanted, result, answer));
+        }
+        return result;
+    }
+
+    private static void tryDelete(
+            Partition partition,
+            DeleteRecordsPartition wanted,
+            DeleteRecordsPartitionResult result,
+            DeletionAnswer answer) {
+        try {
+            delete(partition, wanted, result, answer);
+        } catch (LogFailureException e) {
+            result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
+        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+            bugs.report("deleting records of " + partition.topicPartition(), bug);
+            result.errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
+        }
+    }
+
+    private static DeleteRecordsPartitionResult delete(
+            Partition partition,
+            DeleteRecordsPartition wanted,
+            DeleteRecordsPartitionResult result,
+            DeletionAnswer answer) {
+        ErrorCode refused = partition.checkLeader(-1);
+        if (refused != ErrorCode.NONE) {
+            return result.errorCode(refused.code());
+        }
+        LogConfig config = partition.log().config();
+        if (config.compaction().enabled() && !config.retention().enabled()) {
+            return result.errorCode(ErrorCode.POLICY_VIOLATION.code());
+        }
+        long offset = wanted.offset() == ALL ? partition.log().highWatermark() : wanted.offset();
+        if (offset < 0) {
+            return result.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
+        }
+        return answer.delete(partition, offset, result);
+    }
+}

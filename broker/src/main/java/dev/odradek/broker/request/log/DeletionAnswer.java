@@ -1,0 +1,115 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.partition.CommitWaiter;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.DeleteRecordsResponse;
+import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsPartitionResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The answer to one DeleteRecords request, given when all replicas have deleted, or time is up.
+@OwnedBy("the event loop of the connection; until all is started, workers add to the queue")
+final class DeletionAnswer {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.request.DeletionAnswer");
+
+    private final RequestContext context;
+    private final Reply<DeleteRecordsResponse> reply;
+    private final Queue<Waiting> begun = new ConcurrentLinkedQueue<>();
+    private final List<Waiting> waiting = new ArrayList<>();
+    private @Nullable DeleteRecordsResponse response;
+    private @Nullable ScheduledTask timer;
+    // How many partitions are waited for in the beginning.
+    private int awaited;
+
+    DeletionAnswer(RequestContext context, Reply<DeleteRecordsResponse> reply) {
+        this.context = context;
+        this.reply = reply;
+    }
+
+    /// A partition whose followers may have yet to delete.
+    private final class Waiting implements CommitWaiter {
+        private final Partition partition;
+        private final DeleteRecordsPartitionResult result;
+        private boolean isDecided;
+
+        Waiting(Partition partition, DeleteRecordsPartitionResult result) {
+            this.partition = partition;
+            this.result = result;
+        }
+
+        @Override
+        public void onDecided(ErrorCode error) {
+            run(() -> decided(this, error));
+        }
+    }
+
+    /// Deletes the records of a partition below `offset`; on the worker.
+    ///
+    /// @return `result`, to which an error is added now, or later what came of it
+    DeleteRecordsPartitionResult delete(
+            Partition partition, long offset, DeleteRecordsPartitionResult result) {
+        var waiter = new Waiting(partition, result);
+        ErrorCode error = partition.deleteRecordsBefore(offset, waiter);
+        if (error != ErrorCode.NONE) {
+            return result.errorCode(error.code());
+        }
+        begun.add(waiter);
+        return result;
+    }
+
+    /// Every partition was tried; called once, after the last job.
+    void allStarted(DeleteRecordsResponse all, int timeoutMs) {
+        run(() -> {
+            response = all;
+            begun.stream().filter(waiter -> !waiter.isDecided).forEach(waiting::add);
+            if (waiting.isEmpty()) {
+                reply.send(all);
+            } else {
+                awaited = waiting.size();
+                waiting.getFirst().partition.meters().broker().deletions().begin(awaited);
+                timer = context.loop().schedule(Math.max(timeoutMs, 0), this::onTimeout);
+            }
+        });
+    }
+
+    private void run(Runnable task) {
+        if (!context.loop().tryExecute(task)) {
+            log.debug("{} has ended with its loop", context.connection());
+        }
+    }
+
+    private void decided(Waiting waiter, ErrorCode error) {
+        if (waiter.isDecided) {
+            return;
+        }
+        waiter.isDecided = true;
+        waiter.result
+                .errorCode(error.code())
+                .lowWatermark(error == ErrorCode.NONE ? waiter.partition.lowWatermark() : -1);
+        if (waiting.remove(waiter) && waiting.isEmpty() && response != null) {
+            if (timer != null) {
+                timer.cancel();
+            }
+            waiter.partition.meters().broker().deletions().end(awaited);
+            reply.send(response);
+        }
+    }
+
+    private void onTimeout() {
+        for (Waiting waiter : List.copyOf(waiting)) {
+            waiter.partition.forget(waiter);
+            decided(waiter, ErrorCode.REQUEST_TIMED_OUT);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.node.LogDirectoryView;
+import dev.odradek.log.node.LogDirectoryView.FutureLog;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeLogDirsRequest;
+import dev.odradek.wire.message.DescribeLogDirsRequest.DescribableLogDirTopic;
+import dev.odradek.wire.message.DescribeLogDirsResponse;
+import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsPartition;
+import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsResult;
+import dev.odradek.wire.message.DescribeLogDirsResponse.DescribeLogDirsTopic;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// DescribeLogDirs: what lies in each log directory, and how much room there is.
+public final class DescribeLogDirsHandler
+        implements RequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> {
+    private final LogDirectories logs;
+    private final WorkerPool workers;
+
+    public DescribeLogDirsHandler(LogDirectories logs, WorkerPool workers) {
+        this.logs = logs;
+        this.workers = workers;
+    }
+
+    @Override
+    public Api<DescribeLogDirsRequest, DescribeLogDirsResponse> api() {
+        return Apis.DESCRIBE_LOG_DIRS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            DescribeLogDirsRequest request,
+            Reply<DescribeLogDirsResponse> reply) {
+        WorkerAnswer.give(workers, this, context, request, reply, () -> answer(request.topics()));
+    }
+
+    private DescribeLogDirsResponse answer(@Nullable List<DescribableLogDirTopic> named) {
+        Set<TopicPartition> asked = named == null ? null : known(named);
+        var response = new DescribeLogDirsResponse();
+        for (LogDirectoryView view : asked == null ? logs.describe() : logs.describe(asked)) {
+            var result =
+                    new DescribeLogDirsResult()
+                            .logDir(view.path().toString())
+                            .isCordoned(view.isCordoned())
+                            .totalBytes(view.totalBytes())
+                            .usableBytes(view.usableBytes());
+            response.results().add(result);
+            if (view.failure() != null) {
+                result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()).isCordoned(false);
+                continue;
+            }
+            Map<String, DescribeLogDirsTopic> topics = new TreeMap<>();
+            for (PartitionLog log : view.logs()) {
+                add(topics, asked, log, 0, false);
+            }
+            for (FutureLog future : view.futures()) {
+                add(topics, asked, future.log(), future.offsetLag(), true);
+            }
+            result.topics().addAll(topics.values());
+        }
+        return response;
+    }
+
+    private static void add(
+            Map<String, DescribeLogDirsTopic> topics,
+            @Nullable Set<TopicPartition> asked,
+            PartitionLog log,
+            long offsetLag,
+            boolean isFuture) {
+        TopicPartition id = log.topicPartition();
+        if (asked == null || asked.contains(id)) {
+            topics.computeIfAbsent(id.topic(), name -> new DescribeLogDirsTopic().name(name))
+                    .partitions()
+                    .add(
+                            new DescribeLogDirsPartition()
+                                    .partitionIndex(id.partition())
+                                    .partitionSize(log.sizeBytes())
+                                    .offsetLag(offsetLag)
+                                    .isFutureKey(isFuture));
+        }
+    }
+
+    /// Those of them that have a log here, so that a request cannot make the set large.
+    private Set<TopicPartition> known(List<DescribableLogDirTopic> topics) {
+        var known = new LinkedHashSet<TopicPartition>();
+        for (DescribableLogDirTopic topic : topics) {
+            for (int partition : topic.partitions()) {
+                var id = new TopicPartition(topic.topic(), partition);
+                if (logs.get(id) != null) {
+                    known.add(id);
+                }
+            }
+        }
+        return known;
+    }
+}

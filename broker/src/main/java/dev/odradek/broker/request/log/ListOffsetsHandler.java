@@ -1,0 +1,139 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.partition.DirectoryPools;
+import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
+import dev.odradek.wire.message.ListOffsetsResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
+import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsTopicResponse;
+import java.util.HashSet;
+import java.util.Set;
+
+/// ListOffsets: the offset that belongs to a timestamp, or one of the special ones. Looking for a
+/// timestamp reads the log, so it runs on a worker of the partition's log directory.
+public final class ListOffsetsHandler
+        implements RequestHandler<ListOffsetsRequest, ListOffsetsResponse> {
+    /// The replica id of a tool that compares replicas, and so may ask each of them.
+    private static final int DEBUGGING_CONSUMER = -2;
+
+    private static final int FIRST_VERSION_NOT_AVAILABLE = 5;
+
+    private static final int FIRST_VERSION_WITH_EPOCH = 4;
+
+    private final PartitionLookup lookup;
+    private final DirectoryPools workers;
+
+    public ListOffsetsHandler(PartitionLookup lookup, DirectoryPools workers) {
+        this.lookup = lookup;
+        this.workers = workers;
+    }
+
+    @Override
+    public Api<ListOffsetsRequest, ListOffsetsResponse> api() {
+        return Apis.LIST_OFFSETS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context, ListOffsetsRequest request, Reply<ListOffsetsResponse> reply) {
+        DirectoryPools.Batch batch = workers.batch();
+        ListOffsetsResponse response = prepare(context.apiVersion(), request, batch);
+        batch.start(bug -> {
+            if (bug == null) {
+                reply.send(response);
+            } else {
+                WorkerAnswer.fail(this, context, request, reply, bug);
+            }
+        });
+    }
+
+    /// Builds the response, whose partitions are complete when `batch` has run.
+    private ListOffsetsResponse prepare(
+            short version, ListOffsetsRequest request, DirectoryPools.Batch batch) {
+        Set<TopicPartition> seen = new HashSet<>();
+        Set<TopicPartition> repeated = new HashSet<>();
+        for (ListOffsetsTopic topic : request.topics()) {
+            for (ListOffsetsPartition partition : topic.partitions()) {
+                var id = new TopicPartition(topic.name(), partition.partitionIndex());
+                if (!seen.add(id)) {
+                    repeated.add(id);
+                }
+            }
+        }
+        var response = new ListOffsetsResponse();
+        for (ListOffsetsTopic topic : request.topics()) {
+            var answer = new ListOffsetsTopicResponse().name(topic.name());
+            response.topics().add(answer);
+            for (ListOffsetsPartition partition : topic.partitions()) {
+                var id = new TopicPartition(topic.name(), partition.partitionIndex());
+                var result =
+                        new ListOffsetsPartitionResponse()
+                                .partitionIndex(partition.partitionIndex());
+                answer.partitions().add(result);
+                if (repeated.contains(id)) {
+                    result.errorCode(ErrorCode.INVALID_REQUEST.code());
+                } else if (!OffsetQuery.isKnown(partition.timestamp(), version)) {
+                    result.errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
+                } else {
+                    switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
+                        case PartitionLookup.NotHere(ErrorCode error) ->
+                                result.errorCode(error.code());
+                        // The end of a log is in memory.
+                        case PartitionLookup.Found(var found)
+                                when partition.timestamp() == OffsetForTime.LATEST ->
+                                find(version, request, partition, found, result);
+                        case PartitionLookup.Found(var found) ->
+                                batch.add(
+                                        found,
+                                        () -> find(version, request, partition, found, result));
+                    }
+                }
+            }
+        }
+        return response;
+    }
+
+    private static void find(
+            short version,
+            ListOffsetsRequest request,
+            ListOffsetsPartition wanted,
+            Partition partition,
+            ListOffsetsPartitionResponse result) {
+        ErrorCode refused =
+                partition.checkReplica(
+                        wanted.currentLeaderEpoch(), request.replicaId() == DEBUGGING_CONSUMER);
+        if (refused != ErrorCode.NONE) {
+            result.errorCode(refused.code());
+            return;
+        }
+        switch (OffsetQuery.answer(partition, wanted.timestamp(), request)) {
+            case OffsetQuery.Found(long offset, long timestampMs, int leaderEpoch) ->
+                    result.offset(offset)
+                            .timestamp(timestampMs)
+                            .leaderEpoch(version >= FIRST_VERSION_WITH_EPOCH ? leaderEpoch : -1);
+            case OffsetQuery.Failed(ErrorCode error) ->
+                    result.errorCode(known(error, version).code());
+        }
+    }
+
+    /// Older clients do not know OFFSET_NOT_AVAILABLE (KIP-207).
+    private static ErrorCode known(ErrorCode error, short version) {
+        return error == ErrorCode.OFFSET_NOT_AVAILABLE && version < FIRST_VERSION_NOT_AVAILABLE
+                ? ErrorCode.LEADER_NOT_AVAILABLE
+                : error;
+    }
+}

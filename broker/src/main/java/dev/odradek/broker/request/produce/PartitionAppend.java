@@ -1,0 +1,169 @@
+package dev.odradek.broker.request.produce;
+
+import dev.odradek.base.disk.WriteLane;
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionListener;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.BatchValidator;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// One batch of a Produce request on its way through the [WriteLane] of its partition.
+///
+/// It ends once, on the connection's loop. A delayed append is abandoned when the request times out
+/// or this broker stops leading the partition. If its write has begun, the records may still reach
+/// the log, as after any time-out.
+abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
+    /// Decompressing more than this takes long enough to be worth a thread switch.
+    static final int COSTLY_COMPRESSED_BYTES = 128 * 1024;
+
+    /// The time-out of an append that waits as long as its partition is led here.
+    static final int NO_TIMEOUT = -1;
+
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(PartitionAppend.class));
+
+    /// Not UNKNOWN_SERVER_ERROR; see [ProduceHandler#failure].
+    private static final BatchAppender.Result UNKNOWN =
+            failure(ErrorCode.REQUEST_TIMED_OUT, "the append failed");
+
+    private final TaskQueue loop;
+    private final Partition partition;
+    private final @Nullable ByteBuf records;
+    private final int timeoutMs;
+
+    // Of the thread that writes, and then of the loop.
+    private BatchAppender.Result result = UNKNOWN;
+    private long workNanos;
+
+    // Null until the append is delayed.
+    private @Nullable ScheduledTask timer;
+    private volatile boolean hasEnded;
+
+    PartitionAppend(TaskQueue loop, Partition partition, @Nullable ByteBuf records, int timeoutMs) {
+        this.loop = loop;
+        this.partition = partition;
+        this.records = records;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /// Validates and appends the batch, off the loop.
+    abstract BatchAppender.Result append(Partition target, @Nullable ByteBuf batch);
+
+    /// The append waits for a worker or for the disk; on the loop.
+    abstract void onDelayed();
+
+    /// The append has ended; on the loop.
+    abstract void onEnded(Partition target, BatchAppender.Result outcome, long nanos);
+
+    /// Keeps the records until the write has returned, which may be after the request has ended.
+    final void submit() {
+        if (records != null) {
+            records.retain();
+        }
+        partition.log().writes().submit(loop, this);
+    }
+
+    @Override
+    public final int sizeBytes() {
+        return records == null ? 0 : records.readableBytes();
+    }
+
+    @Override
+    public final boolean isCostly() {
+        return sizeBytes() >= COSTLY_COMPRESSED_BYTES && BatchValidator.saysCompressed(records);
+    }
+
+    @Override
+    public final void run() {
+        try {
+            if (!hasEnded) {
+                result = append(partition, records);
+            }
+        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+            bugs.report("appending a produced batch", bug);
+        }
+    }
+
+    @Override
+    public final void took(long nanos) {
+        workNanos = nanos;
+    }
+
+    @Override
+    public final void delayed() {
+        timer = timeoutMs == NO_TIMEOUT ? () -> {} : loop.schedule(timeoutMs, this::timeOut);
+        partition.watch(this);
+        onDelayed();
+        if (!partition.isLed()) {
+            onChange();
+        }
+    }
+
+    private void timeOut() {
+        end(failure(ErrorCode.REQUEST_TIMED_OUT, "the log directory is too slow"), 0);
+    }
+
+    @Override
+    public final void onProgress(int sizeBytes) {}
+
+    @Override
+    public final void onChange() {
+        if (!partition.isLed()) {
+            // A loop that is full leaves it to the timer.
+            loop.offer(this::abandon);
+        }
+    }
+
+    private void abandon() {
+        String failure = partition.log().failure();
+        end(
+                failure == null
+                        ? failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has changed")
+                        : failure(ErrorCode.KAFKA_STORAGE_ERROR, failure),
+                0);
+    }
+
+    @Override
+    public final void complete() {
+        end(result, workNanos);
+        releaseRecords();
+    }
+
+    @Override
+    public final void reject() {
+        end(
+                failure(
+                        ErrorCode.KAFKA_STORAGE_ERROR,
+                        "too many writes wait for the log directory"),
+                0);
+        releaseRecords();
+    }
+
+    private void releaseRecords() {
+        if (records != null) {
+            records.release();
+        }
+    }
+
+    private void end(BatchAppender.Result outcome, long nanos) {
+        if (hasEnded) {
+            return;
+        }
+        hasEnded = true;
+        if (timer != null) {
+            timer.cancel();
+            partition.unwatch(this);
+        }
+        onEnded(partition, outcome, nanos);
+    }
+
+    private static BatchAppender.Result failure(ErrorCode error, String message) {
+        return new BatchAppender.Refused(error, message, List.of());
+    }
+}

@@ -1,0 +1,365 @@
+package dev.odradek.broker.request.produce;
+
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.ServedVersions;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.request.produce.RefusedBatches.Arrival;
+import dev.odradek.log.producer.VerificationGuard;
+import dev.odradek.log.producer.VerificationStart;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.codec.RecordBytes;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceRequest.PartitionProduceData;
+import dev.odradek.wire.message.ProduceRequest.TopicProduceData;
+import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.TopicProduceResponse;
+import dev.odradek.wire.record.BatchValidator;
+import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Produce: one batch for each partition, appended through the write lane of its log directory and
+/// answered when the acknowledgements asked for are there. UNKNOWN_SERVER_ERROR is never among the
+/// answers: stock producers would duplicate on it (KAFKA-14034).
+public final class ProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
+    /// librdkafka before 2.8.1 takes a lowest version above 2 for a broker that cannot compress
+    /// with its codecs, so 0 is named, though it is not served. Source: KAFKA-18659.
+    public static final ServedVersions ADVERTISED =
+            ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
+
+    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.ProduceHandler"));
+    private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
+    private static final Function<Partition, VerificationStart> NOT_TRANSACTIONAL = _ -> NOT_NEEDED;
+    private static final short ACKS_ALL = -1;
+    private static final int FIRST_VERSION_BY_ID = 13;
+    private static final int FIRST_VERSION_WITH_ZSTD = 7;
+
+    private final PartitionLookup lookup;
+    private final BatchAppender appender;
+    private final CurrentLeaders leaders;
+    private final TransactionalProduce transactions;
+
+    /// Of the few connections that have any.
+    private final Map<ConnectionState, RefusedBatches> refusedBatches = new ConcurrentHashMap<>();
+
+    public ProduceHandler(
+            PartitionLookup lookup,
+            BatchAppender appender,
+            CurrentLeaders leaders,
+            TransactionVerifier verifier) {
+        this.lookup = lookup;
+        this.appender = appender;
+        this.leaders = leaders;
+        this.transactions = new TransactionalProduce(lookup, verifier);
+    }
+
+    @Override
+    public Api<ProduceRequest, ProduceResponse> api() {
+        return Apis.PRODUCE;
+    }
+
+    @Override
+    public ServedVersions advertisedVersions() {
+        return ADVERTISED;
+    }
+
+    @Override
+    public boolean readsFrame() {
+        return true;
+    }
+
+    /// Nobody knows whether the batches were stored. UNKNOWN_SERVER_ERROR makes an idempotent
+    /// producer reuse the sequence numbers, and so lose or double records (KAFKA-14034); after a
+    /// timeout it sends the same batch again, and is told that it is a duplicate.
+    @Override
+    public @Nullable ProduceResponse failure(ProduceRequest request, short version) {
+        return request.acks() == 0
+                ? null
+                : api().errorReply(request, version, ErrorCode.REQUEST_TIMED_OUT);
+    }
+
+    @Override
+    public void handle(
+            RequestContext context, ProduceRequest request, Reply<ProduceResponse> reply) {
+        boolean transactional = hasTransactionalBatch(request);
+        ErrorCode refused = refusal(request, transactional);
+        if (transactional && refused == ErrorCode.NONE) {
+            transactions.verify(
+                    context,
+                    request,
+                    verified -> appendVerified(context, request, reply, verified));
+        } else {
+            append(context, request, reply, refused, NOT_TRANSACTIONAL);
+        }
+    }
+
+    /// As the dispatcher does for what a handler does at once, sees to it that the client is not
+    /// left waiting.
+    private void appendVerified(
+            RequestContext context,
+            ProduceRequest request,
+            Reply<ProduceResponse> reply,
+            Function<Partition, VerificationStart> verified) {
+        try {
+            append(context, request, reply, ErrorCode.NONE, verified);
+        } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+            bugs.report("handling a transactional produce request", bug);
+            reply.closeConnection("a transactional produce request failed");
+        }
+    }
+
+    /// @param refused why nothing of the request is taken; NONE when it may be
+    /// @param verified what to show with the append to a partition, or why there must be none
+    private void append(
+            RequestContext context,
+            ProduceRequest request,
+            Reply<ProduceResponse> reply,
+            ErrorCode refused,
+            Function<Partition, VerificationStart> verified) {
+        var answer =
+                new ProduceAnswer(request.acks(), request.timeoutMs(), context, reply, leaders);
+        boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
+        Map<Object, Set<Integer>> repeated = repeated(request, byTopicId);
+        for (TopicProduceData topic : request.topicData()) {
+            var topicAnswer =
+                    new TopicProduceResponse().name(topic.name()).topicId(topic.topicId());
+            answer.response().responses().add(topicAnswer);
+            for (PartitionProduceData data : topic.partitionData()) {
+                var partitionAnswer = new PartitionProduceResponse().index(data.index());
+                topicAnswer.partitionResponses().add(partitionAnswer);
+                if (refused != ErrorCode.NONE) {
+                    answer.failed(partitionAnswer, refused, null);
+                } else if (repeated.getOrDefault(key(topic, byTopicId), Set.of())
+                        .contains(data.index())) {
+                    answer.failed(
+                            partitionAnswer,
+                            ErrorCode.INVALID_REQUEST,
+                            "the partition is there twice");
+                } else if (!startAppend(context, topic, data, verified, partitionAnswer, answer)) {
+                    noteRefusal(context, topic, data, partitionAnswer);
+                }
+            }
+        }
+        answer.allStarted();
+    }
+
+    private void noteRefusal(
+            RequestContext context,
+            TopicProduceData topic,
+            PartitionProduceData data,
+            PartitionProduceResponse answer) {
+        ErrorCode error = ErrorCode.of(answer.errorCode());
+        if (error.retriable()) {
+            Arrival arrival = arrival(context, topic, data);
+            if (arrival != null) {
+                refusedBatches(context.connection()).add(arrival, error);
+            }
+        }
+    }
+
+    /// What the connection brought that is to come again; on its loop.
+    private RefusedBatches refusedBatches(ConnectionState connection) {
+        RefusedBatches before = refusedBatches.get(connection);
+        if (before != null) {
+            return before;
+        }
+        var none = new RefusedBatches();
+        refusedBatches.put(connection, none);
+        connection.whenClosed(() -> refusedBatches.remove(connection));
+        return none;
+    }
+
+    /// Why a batch must wait for one before it on the connection; NONE when it need not.
+    private ErrorCode refusalBefore(
+            RequestContext context,
+            TopicProduceData topic,
+            PartitionProduceData data,
+            Partition partition) {
+        RefusedBatches refused = refusedBatches.get(context.connection());
+        if (refused == null || refused.isEmpty()) {
+            return ErrorCode.NONE;
+        }
+        Arrival arrival = arrival(context, topic, data);
+        return arrival == null ? ErrorCode.NONE : refused.refusalBefore(arrival, partition.log());
+    }
+
+    private static @Nullable Arrival arrival(
+            RequestContext context, TopicProduceData topic, PartitionProduceData data) {
+        Object key = key(topic, context.apiVersion() >= FIRST_VERSION_BY_ID);
+        return RefusedBatches.arrival(key, data.index(), buffer(data.records()));
+    }
+
+    /// @return false when the batch is rejected at once
+    private boolean startAppend(
+            RequestContext context,
+            TopicProduceData topic,
+            PartitionProduceData data,
+            Function<Partition, VerificationStart> verified,
+            PartitionProduceResponse partitionAnswer,
+            ProduceAnswer answer) {
+        switch (find(lookup, context, topic, data.index())) {
+            case PartitionLookup.NotHere(ErrorCode error) -> {
+                answer.failed(partitionAnswer, error, null);
+                return false;
+            }
+            case PartitionLookup.Found(var partition) -> {
+                if (InternalTopics.isInternal(partition.topicPartition().topic())) {
+                    answer.failed(
+                            partitionAnswer,
+                            ErrorCode.INVALID_TOPIC_EXCEPTION,
+                            "clients may not write to an internal topic");
+                    return false;
+                }
+                ErrorCode before = refusalBefore(context, topic, data, partition);
+                if (before != ErrorCode.NONE) {
+                    answer.failed(partitionAnswer, before, "a batch before it was refused");
+                    return false;
+                }
+                VerificationStart start = verified.apply(partition);
+                if (start instanceof VerificationStart.Refused(var refusal)) {
+                    answer.failed(partitionAnswer, refusal.error(), refusal.detail());
+                    return false;
+                }
+                answer.appendStarts();
+                new Append(context, topic, data, partition, start.guard(), partitionAnswer, answer)
+                        .submit();
+                return true;
+            }
+        }
+    }
+
+    /// Connects the append of one batch to its request.
+    private final class Append extends PartitionAppend {
+        private final RequestContext context;
+        private final TopicProduceData topic;
+        private final PartitionProduceData data;
+        private final VerificationGuard guard;
+        private final int leaderEpoch;
+        private final PartitionProduceResponse partitionAnswer;
+        private final ProduceAnswer answer;
+
+        Append(
+                RequestContext context,
+                TopicProduceData topic,
+                PartitionProduceData data,
+                Partition partition,
+                VerificationGuard guard,
+                PartitionProduceResponse partitionAnswer,
+                ProduceAnswer answer) {
+            super(context.loop(), partition, buffer(data.records()), answer.appendTimeoutMs());
+            this.context = context;
+            this.topic = topic;
+            this.data = data;
+            this.guard = guard;
+            this.leaderEpoch = partition.leadership().epoch();
+            this.partitionAnswer = partitionAnswer;
+            this.answer = answer;
+        }
+
+        @Override
+        BatchAppender.Result append(Partition target, @Nullable ByteBuf batch) {
+            return appender.append(
+                    target,
+                    batch,
+                    answer.awaitsAll(),
+                    context.apiVersion() >= FIRST_VERSION_WITH_ZSTD,
+                    guard,
+                    context.receivedNanos());
+        }
+
+        @Override
+        void onDelayed() {
+            answer.appendIsDelayed();
+        }
+
+        @Override
+        void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
+            try {
+                answer.taken(partitionAnswer, target, leaderEpoch, outcome);
+                noteRefusal(context, topic, data, partitionAnswer);
+                answer.appendEnded(nanos);
+            } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+                bugs.report("handling a produce request", bug);
+                answer.abort();
+            }
+        }
+    }
+
+    /// Finds a partition of a request, unless its topic id was unknown during authorization.
+    static PartitionLookup.Result find(
+            PartitionLookup lookup, RequestContext context, TopicProduceData topic, int partition) {
+        boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
+        return byTopicId && !context.mayResolve(topic.topicId())
+                ? new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_ID)
+                : lookup.find(topic.topicId(), topic.name(), partition, byTopicId);
+    }
+
+    /// Why nothing of the request can be taken.
+    private static ErrorCode refusal(ProduceRequest request, boolean transactional) {
+        if (request.acks() < ACKS_ALL || request.acks() > 1) {
+            return ErrorCode.INVALID_REQUIRED_ACKS;
+        }
+        return transactional && request.transactionalId() == null
+                ? ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+                : ErrorCode.NONE;
+    }
+
+    private static boolean hasTransactionalBatch(ProduceRequest request) {
+        for (TopicProduceData topic : request.topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                if (BatchValidator.saysTransactional(buffer(data.records()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// Partitions that are there more than once, by topic; almost always none.
+    private static Map<Object, Set<Integer>> repeated(ProduceRequest request, boolean byTopicId) {
+        if (request.topicData().size() == 1
+                && request.topicData().getFirst().partitionData().size() == 1) {
+            return Map.of();
+        }
+        Map<Object, Set<Integer>> seen = new HashMap<>();
+        Map<Object, Set<Integer>> repeated = new HashMap<>();
+        for (TopicProduceData topic : request.topicData()) {
+            Object key = key(topic, byTopicId);
+            Set<Integer> indexes = seen.computeIfAbsent(key, _ -> new HashSet<>());
+            for (PartitionProduceData data : topic.partitionData()) {
+                if (!indexes.add(data.index())) {
+                    repeated.computeIfAbsent(key, _ -> new HashSet<>()).add(data.index());
+                }
+            }
+        }
+        return repeated;
+    }
+
+    private static Object key(TopicProduceData topic, boolean byTopicId) {
+        Uuid id = topic.topicId();
+        return byTopicId ? id : topic.name();
+    }
+
+    static @Nullable ByteBuf buffer(@Nullable RecordBytes records) {
+        return records instanceof BufferedRecords(ByteBuf buffer) ? buffer : null;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.odradek.broker.request.security;
+
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.acl.AuthorizationResult;
+import dev.odradek.broker.security.acl.Authorizer;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.MessageReader;
+import dev.odradek.wire.codec.MessageWriter;
+import io.netty.buffer.Unpooled;
+import java.util.function.Consumer;
+
+/// Has the controller of this process asked by clients of this broker only what they may ask it.
+/// What comes to another node is checked there, and what this node asks on its own behalf nowhere.
+public record AuthorizedController(ControllerChannel controller, Authorization authorization)
+        implements ControllerChannel {
+    @Override
+    public <Q extends Message, R extends Message> void send(
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
+        controller.send(api, context, request, reply);
+    }
+
+    @Override
+    public <Q extends Message, R extends Message> void forward(
+            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
+        if (origin.role() == ListenerRole.CONTROLLER) {
+            // Checked where it came in.
+            controller.forward(api, origin, request, reply);
+        } else {
+            authorization.run(origin.role(), () -> checked(api, origin, request, reply));
+        }
+    }
+
+    private <Q extends Message, R extends Message> void checked(
+            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
+        // Another controller may have to be asked the whole request, so that it must stay whole.
+        Q asked = copy(api, request, origin.apiVersion());
+        AuthorizationResult<R> checked =
+                authorization.check(ListenerRole.CONTROLLER, api, origin, asked);
+        R refusal = checked.refusal();
+        if (refusal == null) {
+            controller.forward(
+                    api,
+                    origin,
+                    asked,
+                    response ->
+                            authorization.run(
+                                    origin.role(),
+                                    () ->
+                                            reply.accept(
+                                                    complete(
+                                                            api, asked, checked, response,
+                                                            origin))));
+        } else {
+            reply.accept(refusal);
+        }
+    }
+
+    private static <Q extends Message, R extends Message> R complete(
+            Api<Q, R> api,
+            Q asked,
+            AuthorizationResult<R> checked,
+            R response,
+            RequestContext origin) {
+        try {
+            return checked.complete(response);
+        } catch (Authorizer.NoAnswerException _) {
+            return api.errorReply(asked, origin.apiVersion(), ErrorCode.UNKNOWN_SERVER_ERROR);
+        }
+    }
+
+    private static <Q extends Message> Q copy(Api<Q, ?> api, Q request, short version) {
+        var writer = new MessageWriter(Unpooled.buffer());
+        request.write(writer, version);
+        return api.readRequest(new MessageReader(writer.buffer()), version);
+    }
+}

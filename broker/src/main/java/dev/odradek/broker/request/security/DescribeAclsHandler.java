@@ -1,0 +1,57 @@
+package dev.odradek.broker.request.security;
+
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.controller.security.AclControl;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeAclsRequest;
+import dev.odradek.wire.message.DescribeAclsResponse;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// DescribeAcls: the entries of the access control list that a filter picks.
+public final class DescribeAclsHandler
+        implements RequestHandler<DescribeAclsRequest, DescribeAclsResponse> {
+    private final Source source;
+
+    /// Who knows the entries.
+    public interface Source {
+        /// @param role of the listener that is asked
+        void describe(
+                ListenerRole role, DescribeAclsRequest request, Reply<DescribeAclsResponse> reply);
+    }
+
+    public DescribeAclsHandler(Source source) {
+        this.source = source;
+    }
+
+    /// Describes those in the cluster's metadata.
+    public DescribeAclsHandler(Supplier<ClusterImage> image) {
+        this((_, request, reply) -> {
+            ClusterImage now = image.get();
+            reply.build(now.acls().size(), () -> reply.send(AclControl.describe(now, request)));
+        });
+    }
+
+    @Override
+    public Api<DescribeAclsRequest, DescribeAclsResponse> api() {
+        return Apis.DESCRIBE_ACLS;
+    }
+
+    @Override
+    public Set<ListenerRole> listeners() {
+        return Set.of(ListenerRole.BROKER, ListenerRole.CONTROLLER);
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            DescribeAclsRequest request,
+            Reply<DescribeAclsResponse> reply) {
+        source.describe(context.role(), request, reply);
+    }
+}

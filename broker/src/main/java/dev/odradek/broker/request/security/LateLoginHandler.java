@@ -1,0 +1,53 @@
+package dev.odradek.broker.request.security;
+
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.SaslAuthenticateResponse;
+import java.util.List;
+import java.util.Set;
+
+/// Answers logins where none is due: the listener does not ask for one, or the client is known
+/// already. Those that are due never reach a handler. Source: Kafka 4.3.1 KafkaApis.
+///
+/// @param <Q> the request
+/// @param <R> the response
+public final class LateLoginHandler<Q extends Message, R extends Message>
+        implements RequestHandler<Q, R> {
+    private final Api<Q, R> api;
+
+    private LateLoginHandler(Api<Q, R> api) {
+        this.api = api;
+    }
+
+    /// One handler per API.
+    public static List<RequestHandler<?, ?>> all() {
+        return List.of(
+                new LateLoginHandler<>(Apis.SASL_HANDSHAKE),
+                new LateLoginHandler<>(Apis.SASL_AUTHENTICATE));
+    }
+
+    @Override
+    public Api<Q, R> api() {
+        return api;
+    }
+
+    @Override
+    public Set<ListenerRole> listeners() {
+        return Set.of(ListenerRole.BROKER, ListenerRole.CONTROLLER);
+    }
+
+    @Override
+    public void handle(RequestContext context, Q request, Reply<R> reply) {
+        R response = api.errorReply(request, context.apiVersion(), ErrorCode.ILLEGAL_SASL_STATE);
+        if ((Message) response instanceof SaslAuthenticateResponse late) {
+            late.errorMessage("SaslAuthenticate request received after successful authentication");
+        }
+        reply.send(response);
+    }
+}

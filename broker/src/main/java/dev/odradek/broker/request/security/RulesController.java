@@ -1,0 +1,62 @@
+package dev.odradek.broker.request.security;
+
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.acl.Client;
+import dev.odradek.broker.security.acl.PluggedAuthorizer;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.CreateAclsRequest;
+import dev.odradek.wire.message.CreateAclsResponse;
+import dev.odradek.wire.message.DeleteAclsRequest;
+import dev.odradek.wire.message.DeleteAclsResponse;
+import java.util.function.Consumer;
+
+/// Has the authorizer of the user's change the rules, wherever it keeps them, and the controller of
+/// this process all else.
+public record RulesController(
+        ControllerChannel controller, PluggedAuthorizer authorizer, Authorization authorization)
+        implements ControllerChannel, PluggedAuthorizer.Acls {
+    private static final int ACLS_VERSION = 3;
+
+    @Override
+    public <Q extends Message, R extends Message> void send(
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
+        controller.send(api, context, request, reply);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // an API has one type of response
+    public <Q extends Message, R extends Message> void forward(
+            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
+        var client = Client.of(origin, api.key());
+        switch ((Message) request) {
+            case CreateAclsRequest create ->
+                    authorization.run(
+                            origin.role(),
+                            () ->
+                                    authorizer.create(
+                                            client, create, (Consumer<CreateAclsResponse>) reply));
+            case DeleteAclsRequest delete ->
+                    authorization.run(
+                            origin.role(),
+                            () ->
+                                    authorizer.delete(
+                                            client, delete, (Consumer<DeleteAclsResponse>) reply));
+            default -> controller.forward(api, origin, request, reply);
+        }
+    }
+
+    @Override
+    public void create(CreateAclsRequest request, Consumer<CreateAclsResponse> reply) {
+        controller.send(Apis.CREATE_ACLS, ControllerContext.local(ACLS_VERSION), request, reply);
+    }
+
+    @Override
+    public void delete(DeleteAclsRequest request, Consumer<DeleteAclsResponse> reply) {
+        controller.send(Apis.DELETE_ACLS, ControllerContext.local(ACLS_VERSION), request, reply);
+    }
+}

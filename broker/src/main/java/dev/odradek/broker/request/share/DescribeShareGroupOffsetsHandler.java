@@ -1,0 +1,237 @@
+package dev.odradek.broker.request.share;
+
+import dev.odradek.broker.coordinator.ClusterTopics;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.EndOffsets;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
+import dev.odradek.wire.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryRequest;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryRequest.PartitionData;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryRequest.ReadStateSummaryData;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryResponse;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryResponse.PartitionResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Tells how far share groups are: which partitions they read from the group's coordinator, from
+/// which offset on from the share coordinators, and how much is left from the partitions' leaders.
+///
+/// Source: Kafka 4.3.1 KafkaApis, GroupCoordinatorService.
+public final class DescribeShareGroupOffsetsHandler
+        implements RequestHandler<
+                DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> {
+    private static final long UNKNOWN = -1;
+
+    private final CoordinatorRuntime<?> groups;
+    private final ClusterTopics topics;
+    private final ShareStates states;
+    private final EndOffsets endOffsets;
+    private final BooleanSupplier isServed;
+
+    /// @param isServed whether this cluster has share groups now
+    public DescribeShareGroupOffsetsHandler(
+            CoordinatorRuntime<?> groups,
+            ClusterTopics topics,
+            ShareStates states,
+            EndOffsets endOffsets,
+            BooleanSupplier isServed) {
+        this.groups = groups;
+        this.topics = topics;
+        this.states = states;
+        this.endOffsets = endOffsets;
+        this.isServed = isServed;
+    }
+
+    @Override
+    public Api<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> api() {
+        return Apis.DESCRIBE_SHARE_GROUP_OFFSETS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            DescribeShareGroupOffsetsRequest request,
+            Reply<DescribeShareGroupOffsetsResponse> reply) {
+        if (!isServed.getAsBoolean()) {
+            reply.send(
+                    api().errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
+            return;
+        }
+        List<DescribeShareGroupOffsetsRequestGroup> asked = request.groups();
+        var described = new DescribeShareGroupOffsetsResponseGroup[asked.size()];
+        var missing = new AtomicInteger(asked.size());
+        if (asked.isEmpty()) {
+            reply.send(new DescribeShareGroupOffsetsResponse());
+        }
+        for (int i = 0; i < asked.size(); i++) {
+            int index = i;
+            findPartitions(
+                    context,
+                    asked.get(i),
+                    group ->
+                            findOffsets(
+                                    group,
+                                    () -> {
+                                        described[index] = group;
+                                        if (missing.decrementAndGet() == 0) {
+                                            reply.send(
+                                                    new DescribeShareGroupOffsetsResponse()
+                                                            .groups(
+                                                                    new ArrayList<>(
+                                                                            List.of(described))));
+                                        }
+                                    }));
+        }
+    }
+
+    /// Those that the client names, or all that the group has.
+    private void findPartitions(
+            RequestContext context,
+            DescribeShareGroupOffsetsRequestGroup asked,
+            Consumer<DescribeShareGroupOffsetsResponseGroup> then) {
+        List<DescribeShareGroupOffsetsRequestTopic> named = asked.topics();
+        if (named == null) {
+            var request = new DescribeShareGroupOffsetsRequest().groups(List.of(asked));
+            groups.ask(api(), context, request, answer -> then.accept(answer.groups().getFirst()));
+            return;
+        }
+        var group = new DescribeShareGroupOffsetsResponseGroup().groupId(asked.groupId());
+        for (DescribeShareGroupOffsetsRequestTopic topic : named) {
+            var answer =
+                    new DescribeShareGroupOffsetsResponseTopic()
+                            .topicName(topic.topicName())
+                            .topicId(topics.idOf(topic.topicName()));
+            for (int partition : topic.partitions()) {
+                answer.partitions()
+                        .add(
+                                new DescribeShareGroupOffsetsResponsePartition()
+                                        .partitionIndex(partition)
+                                        .startOffset(UNKNOWN));
+            }
+            group.topics().add(answer);
+        }
+        then.accept(group);
+    }
+
+    /// What nobody knows of stays unknown; that is no error.
+    private void findOffsets(DescribeShareGroupOffsetsResponseGroup group, Runnable then) {
+        var wanted = new LinkedHashMap<Uuid, Set<Integer>>();
+        for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
+            for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
+                // Share coordinators are asked for long about what may be about to come.
+                if (topics.hasPartition(topic.topicName(), partition.partitionIndex())) {
+                    wanted.computeIfAbsent(topic.topicId(), _ -> new LinkedHashSet<>())
+                            .add(partition.partitionIndex());
+                }
+            }
+        }
+        var request = new ReadShareGroupStateSummaryRequest().groupId(group.groupId());
+        wanted.forEach((id, partitions) -> {
+            var asked = new ReadStateSummaryData().topicId(id);
+            partitions.forEach(each -> asked.partitions().add(new PartitionData().partition(each)));
+            request.topics().add(asked);
+        });
+        if (request.topics().isEmpty()) {
+            then.run();
+        } else {
+            states.summarize(request, summary -> findLag(group, summary, then));
+        }
+    }
+
+    private void findLag(
+            DescribeShareGroupOffsetsResponseGroup group,
+            ReadShareGroupStateSummaryResponse summary,
+            Runnable then) {
+        var known = new HashMap<Uuid, Map<Integer, PartitionResult>>();
+        for (var topic : summary.results()) {
+            for (PartitionResult partition : topic.partitions()) {
+                if (partition.errorCode() == ErrorCode.NONE.code()) {
+                    known.computeIfAbsent(topic.topicId(), _ -> new HashMap<>())
+                            .put(partition.partition(), partition);
+                }
+            }
+        }
+        var read = new HashMap<TopicPartition, Integer>();
+        for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
+            Map<Integer, PartitionResult> ofTopic = known.getOrDefault(topic.topicId(), Map.of());
+            for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
+                PartitionResult state = ofTopic.get(partition.partitionIndex());
+                if (state != null) {
+                    partition.startOffset(state.startOffset()).leaderEpoch(state.leaderEpoch());
+                    if (state.startOffset() != UNKNOWN
+                            && state.deliveryCompleteCount() != UNKNOWN) {
+                        read.put(
+                                new TopicPartition(topic.topicName(), partition.partitionIndex()),
+                                state.deliveryCompleteCount());
+                    }
+                }
+            }
+        }
+        if (read.isEmpty()) {
+            then.run();
+            return;
+        }
+        endOffsets.find(
+                read.keySet(),
+                ends -> {
+                    for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
+                        topic.partitions()
+                                .replaceAll(partition -> {
+                                    var id =
+                                            new TopicPartition(
+                                                    topic.topicName(), partition.partitionIndex());
+                                    Integer count = read.get(id);
+                                    return count == null
+                                            ? partition
+                                            : withLag(partition, count, ends.get(id));
+                                });
+                    }
+                    then.run();
+                });
+    }
+
+    /// @param readCount how many records after the start offset are read already
+    private static DescribeShareGroupOffsetsResponsePartition withLag(
+            DescribeShareGroupOffsetsResponsePartition partition,
+            int readCount,
+            @Nullable OffsetQuery end) {
+        return switch (end) {
+            case OffsetQuery.Found found ->
+                    partition.lag(found.offset() - partition.startOffset() - readCount);
+            case OffsetQuery.Failed(ErrorCode error) -> failed(partition, error);
+            case null -> failed(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        };
+    }
+
+    private static DescribeShareGroupOffsetsResponsePartition failed(
+            DescribeShareGroupOffsetsResponsePartition partition, ErrorCode error) {
+        return new DescribeShareGroupOffsetsResponsePartition()
+                .partitionIndex(partition.partitionIndex())
+                .errorCode(error.code())
+                .errorMessage(error.message());
+    }
+}

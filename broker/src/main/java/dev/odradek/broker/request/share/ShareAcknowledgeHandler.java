@@ -1,0 +1,72 @@
+package dev.odradek.broker.request.share;
+
+import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.share.ShareFetchService;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ShareAcknowledgeRequest;
+import dev.odradek.wire.message.ShareAcknowledgeResponse;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// ShareAcknowledge: what a member of a share group has made of the records that it has acquired.
+public final class ShareAcknowledgeHandler
+        extends ShareMemberHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse> {
+    private final ShareFetchService fetches;
+
+    /// @param rights tells what a member may read
+    /// @param isServed whether this cluster has share groups now
+    public ShareAcknowledgeHandler(
+            ShareFetchService fetches,
+            CurrentLeaders leaders,
+            BiFunction<RequestContext, ShareAcknowledgeRequest, FetchRights> rights,
+            BooleanSupplier isServed) {
+        super(leaders, rights, isServed);
+        this.fetches = fetches;
+    }
+
+    @Override
+    public Api<ShareAcknowledgeRequest, ShareAcknowledgeResponse> api() {
+        return Apis.SHARE_ACKNOWLEDGE;
+    }
+
+    @Override
+    Asking asking(ShareAcknowledgeRequest request) {
+        return new Asking(request.groupId(), request.memberId());
+    }
+
+    @Override
+    void ask(
+            RequestContext context,
+            ShareAcknowledgeRequest request,
+            String groupId,
+            String memberId,
+            FetchRights allowed,
+            Consumer<ShareAcknowledgeResponse> answer) {
+        fetches.acknowledge(context, request, groupId, memberId, allowed, answer::accept);
+    }
+
+    @Override
+    void addLeaders(ShareAcknowledgeResponse response, LeadersElsewhere found) {
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                if (LeadersElsewhere.isWanted(partition.errorCode())) {
+                    var leader = found.of(topic.topicId(), partition.partitionIndex());
+                    partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
+                }
+            }
+        }
+        found.endpoints()
+                .forEach((id, endpoint) ->
+                        response.nodeEndpoints()
+                                .add(
+                                        new ShareAcknowledgeResponse.NodeEndpoint()
+                                                .nodeId(id)
+                                                .host(endpoint.host())
+                                                .port(endpoint.port())
+                                                .rack(found.rack(id))));
+    }
+}

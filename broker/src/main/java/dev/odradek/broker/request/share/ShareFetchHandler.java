@@ -1,0 +1,72 @@
+package dev.odradek.broker.request.share;
+
+import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.share.ShareFetchService;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ShareFetchRequest;
+import dev.odradek.wire.message.ShareFetchResponse;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// ShareFetch: records of partitions that this broker leads, for a member of a share group.
+public final class ShareFetchHandler
+        extends ShareMemberHandler<ShareFetchRequest, ShareFetchResponse> {
+    private final ShareFetchService fetches;
+
+    /// @param rights tells what a member may read
+    /// @param isServed whether this cluster has share groups now
+    public ShareFetchHandler(
+            ShareFetchService fetches,
+            CurrentLeaders leaders,
+            BiFunction<RequestContext, ShareFetchRequest, FetchRights> rights,
+            BooleanSupplier isServed) {
+        super(leaders, rights, isServed);
+        this.fetches = fetches;
+    }
+
+    @Override
+    public Api<ShareFetchRequest, ShareFetchResponse> api() {
+        return Apis.SHARE_FETCH;
+    }
+
+    @Override
+    Asking asking(ShareFetchRequest request) {
+        return new Asking(request.groupId(), request.memberId());
+    }
+
+    @Override
+    void ask(
+            RequestContext context,
+            ShareFetchRequest request,
+            String groupId,
+            String memberId,
+            FetchRights allowed,
+            Consumer<ShareFetchResponse> answer) {
+        fetches.fetch(context, request, groupId, memberId, allowed, answer::accept);
+    }
+
+    @Override
+    void addLeaders(ShareFetchResponse response, LeadersElsewhere found) {
+        for (var topic : response.responses()) {
+            for (var partition : topic.partitions()) {
+                if (LeadersElsewhere.isWanted(partition.errorCode())) {
+                    var leader = found.of(topic.topicId(), partition.partitionIndex());
+                    partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
+                }
+            }
+        }
+        found.endpoints()
+                .forEach((id, endpoint) ->
+                        response.nodeEndpoints()
+                                .add(
+                                        new ShareFetchResponse.NodeEndpoint()
+                                                .nodeId(id)
+                                                .host(endpoint.host())
+                                                .port(endpoint.port())
+                                                .rack(found.rack(id))));
+    }
+}

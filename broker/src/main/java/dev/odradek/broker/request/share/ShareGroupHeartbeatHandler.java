@@ -1,0 +1,50 @@
+package dev.odradek.broker.request.share;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.groups.share.ShareGroupHeartbeat;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
+import dev.odradek.wire.message.ShareGroupHeartbeatResponse;
+import java.util.function.BooleanSupplier;
+
+/// A member of a share group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-932.
+public final class ShareGroupHeartbeatHandler
+        implements RequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> {
+    private final CoordinatorRuntime<?> groups;
+    private final BooleanSupplier isServed;
+
+    /// @param isServed whether this cluster has share groups now
+    public ShareGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
+        this.groups = groups;
+        this.isServed = isServed;
+    }
+
+    @Override
+    public Api<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> api() {
+        return Apis.SHARE_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            ShareGroupHeartbeatRequest request,
+            Reply<ShareGroupHeartbeatResponse> reply) {
+        ShareGroupHeartbeatResponse refusal =
+                isServed.getAsBoolean()
+                        ? ShareGroupHeartbeat.checkRequest(request)
+                        : api().errorReply(
+                                        request,
+                                        context.apiVersion(),
+                                        ErrorCode.UNSUPPORTED_VERSION);
+        if (refusal != null) {
+            reply.send(refusal);
+        } else {
+            groups.ask(Apis.SHARE_GROUP_HEARTBEAT, context, request, reply::send);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// Handlers for share groups: membership, fetches, acknowledgements and share state.
+@NullMarked
+package dev.odradek.broker.request.share;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package dev.odradek.broker.request.transaction;
+
+import dev.odradek.broker.coordinator.ClusterTopics;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.AddPartitionsToTxnMessages;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest;
+import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
+import dev.odradek.wire.message.AddPartitionsToTxnResponse;
+import dev.odradek.wire.message.Apis;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Adds partitions to transactions: of one client, or of many on behalf of brokers. A transaction
+/// gets all of its partitions or none.
+public final class AddPartitionsToTxnHandler
+        implements RequestHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> {
+    private final CoordinatorRuntime<?> transactions;
+    private final ClusterTopics topics;
+
+    public AddPartitionsToTxnHandler(CoordinatorRuntime<?> transactions, ClusterTopics topics) {
+        this.transactions = transactions;
+        this.topics = topics;
+    }
+
+    @Override
+    public Api<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> api() {
+        return Apis.ADD_PARTITIONS_TO_TXN;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            AddPartitionsToTxnRequest request,
+            Reply<AddPartitionsToTxnResponse> reply) {
+        if (context.apiVersion() < AddPartitionsToTxnMessages.FROM_BROKERS_SINCE) {
+            if (areThere(AddPartitionsToTxnMessages.partitions(request.v3AndBelowTopics()))) {
+                transactions.ask(api(), context, request, reply::send);
+            } else {
+                reply.send(unknown(context, request));
+            }
+            return;
+        }
+        var response = new AddPartitionsToTxnResponse();
+        List<AddPartitionsToTxnRequest> known = new ArrayList<>();
+        for (AddPartitionsToTxnTransaction each : request.transactions()) {
+            var part = new AddPartitionsToTxnRequest().transactions(List.of(each));
+            if (areThere(AddPartitionsToTxnMessages.partitions(each.topics()))) {
+                known.add(part);
+            } else {
+                response.resultsByTransaction()
+                        .addAll(unknown(context, part).resultsByTransaction());
+            }
+        }
+        transactions.askEach(
+                api(),
+                context,
+                known,
+                parts -> {
+                    parts.forEach(part ->
+                            response.resultsByTransaction().addAll(part.resultsByTransaction()));
+                    reply.send(response);
+                });
+    }
+
+    private boolean areThere(List<TopicPartition> partitions) {
+        return partitions.stream().allMatch(this::isThere);
+    }
+
+    private boolean isThere(TopicPartition partition) {
+        return topics.hasPartition(partition.topic(), partition.partition());
+    }
+
+    private AddPartitionsToTxnResponse unknown(
+            RequestContext context, AddPartitionsToTxnRequest request) {
+        return AddPartitionsToTxnMessages.response(
+                request,
+                context.apiVersion(),
+                partition ->
+                        isThere(partition)
+                                ? ErrorCode.OPERATION_NOT_ATTEMPTED
+                                : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.odradek.broker.request.transaction;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.cluster.ProducerIds;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.InitProducerIdRequest;
+import dev.odradek.wire.message.InitProducerIdResponse;
+
+/// InitProducerId: a producer id for an idempotent producer, or what the coordinator of its
+/// transactional id decides.
+public final class InitProducerIdHandler
+        implements RequestHandler<InitProducerIdRequest, InitProducerIdResponse> {
+    private final ProducerIds producerIds;
+    private final CoordinatorRuntime<?> transactions;
+
+    public InitProducerIdHandler(ProducerIds producerIds, CoordinatorRuntime<?> transactions) {
+        this.producerIds = producerIds;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public Api<InitProducerIdRequest, InitProducerIdResponse> api() {
+        return Apis.INIT_PRODUCER_ID;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            InitProducerIdRequest request,
+            Reply<InitProducerIdResponse> reply) {
+        // A producer that has an id has an epoch (KIP-360).
+        if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
+            reply.send(failed(ErrorCode.INVALID_REQUEST));
+            return;
+        }
+        if (request.transactionalId() != null) {
+            transactions.ask(api(), context, request, reply::send);
+            return;
+        }
+        producerIds.next((producerId, error) ->
+                reply.send(
+                        error == ErrorCode.NONE
+                                ? new InitProducerIdResponse()
+                                        .producerId(producerId)
+                                        .producerEpoch((short) 0)
+                                : failed(error)));
+    }
+
+    private static InitProducerIdResponse failed(ErrorCode error) {
+        return new InitProducerIdResponse()
+                .errorCode(error.code())
+                .producerId(-1)
+                .producerEpoch((short) -1);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.odradek.broker.request.transaction;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListTransactionsRequest;
+import dev.odradek.wire.message.ListTransactionsResponse;
+import java.util.List;
+
+/// Lists the transactional ids that this node coordinates.
+public final class ListTransactionsHandler
+        implements RequestHandler<ListTransactionsRequest, ListTransactionsResponse> {
+    private final CoordinatorRuntime<?> transactions;
+
+    public ListTransactionsHandler(CoordinatorRuntime<?> transactions) {
+        this.transactions = transactions;
+    }
+
+    @Override
+    public Api<ListTransactionsRequest, ListTransactionsResponse> api() {
+        return Apis.LIST_TRANSACTIONS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            ListTransactionsRequest request,
+            Reply<ListTransactionsResponse> reply) {
+        transactions.askAll(
+                api(),
+                context,
+                request,
+                listed ->
+                        reply.build(
+                                listed.stream()
+                                        .mapToLong(part -> part.transactionStates().size())
+                                        .sum(),
+                                () -> reply.send(merge(listed))));
+    }
+
+    /// While one of the partitions is loaded nothing is listed; one that has just moved is listed
+    /// elsewhere.
+    private static ListTransactionsResponse merge(List<ListTransactionsResponse> listed) {
+        var response = new ListTransactionsResponse();
+        for (ListTransactionsResponse part : listed) {
+            if (part.errorCode() == ErrorCode.NONE.code()) {
+                response.transactionStates().addAll(part.transactionStates());
+                response.unknownStateFilters(part.unknownStateFilters());
+            } else if (part.errorCode() != ErrorCode.NOT_COORDINATOR.code()) {
+                return part;
+            }
+        }
+        return response;
+    }
+}

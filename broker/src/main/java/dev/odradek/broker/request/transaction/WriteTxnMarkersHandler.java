@@ -1,0 +1,175 @@
+package dev.odradek.broker.request.transaction;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.TransactionEnd;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.partition.CommitWaiter;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarker;
+import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
+import dev.odradek.wire.message.WriteTxnMarkersResponse;
+import dev.odradek.wire.message.WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult;
+import dev.odradek.wire.message.WriteTxnMarkersResponse.WritableTxnMarkerResult;
+import dev.odradek.wire.message.WriteTxnMarkersResponse.WritableTxnMarkerTopicResult;
+import dev.odradek.wire.record.EndTxnMarker;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// WriteTxnMarkers: the coordinator of a transaction has its end written into the partitions that
+/// are led here. Those of groups are written by their shards, which learn by them what is
+/// committed. Source: Kafka 4.3.1 KafkaApis.
+public final class WriteTxnMarkersHandler
+        implements RequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.request.WriteTxnMarkersHandler");
+
+    private final MarkerAppender markers;
+    private final int timeoutMs;
+
+    /// @param timeoutMs how long markers may take to be replicated
+    public WriteTxnMarkersHandler(MarkerAppender markers, int timeoutMs) {
+        this.markers = markers;
+        this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public Api<WriteTxnMarkersRequest, WriteTxnMarkersResponse> api() {
+        return Apis.WRITE_TXN_MARKERS;
+    }
+
+    /// Has the coordinator send the markers again.
+    @Override
+    public WriteTxnMarkersResponse failure(WriteTxnMarkersRequest request, short version) {
+        return api().errorReply(request, version, ErrorCode.REQUEST_TIMED_OUT);
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            WriteTxnMarkersRequest request,
+            Reply<WriteTxnMarkersResponse> reply) {
+        var answer = new Answer(context, reply);
+        for (WritableTxnMarker marker : request.markers()) {
+            var end =
+                    new TransactionEnd(
+                            marker.producerId(),
+                            marker.producerEpoch(),
+                            new EndTxnMarker(marker.transactionResult(), marker.coordinatorEpoch()),
+                            marker.transactionVersion());
+            for (WritableTxnMarkerTopic topic : marker.topics()) {
+                for (int index : topic.partitionIndexes()) {
+                    Answer.Written written = answer.await(end, topic.name(), index);
+                    written.abandon =
+                            markers.append(
+                                    context.loop(),
+                                    end,
+                                    new TopicPartition(topic.name(), index),
+                                    written);
+                }
+            }
+        }
+        answer.allStarted();
+    }
+
+    /// The answer to one request, given when the last marker is replicated or the time is up.
+    @OwnedBy("the event loop of the connection")
+    private final class Answer {
+        private final RequestContext context;
+        private final Reply<WriteTxnMarkersResponse> reply;
+        private final Map<Long, Map<String, WritableTxnMarkerTopicResult>> results =
+                new LinkedHashMap<>();
+        private final Set<Written> waiting = new LinkedHashSet<>();
+        private @Nullable ScheduledTask timer;
+        private boolean started;
+
+        Answer(RequestContext context, Reply<WriteTxnMarkersResponse> reply) {
+            this.context = context;
+            this.reply = reply;
+        }
+
+        /// A marker on its way.
+        private final class Written implements CommitWaiter {
+            private final WritableTxnMarkerPartitionResult result;
+            private Runnable abandon = () -> {};
+
+            Written(WritableTxnMarkerPartitionResult result) {
+                this.result = result;
+            }
+
+            @Override
+            public void onDecided(ErrorCode error) {
+                if (context.loop().isOwner()) {
+                    decided(this, error);
+                    return;
+                }
+                if (!context.loop().tryExecute(() -> decided(this, error))) {
+                    log.debug("{} has ended with its loop", context.connection());
+                }
+            }
+        }
+
+        Written await(TransactionEnd end, String topic, int index) {
+            var result = new WritableTxnMarkerPartitionResult().partitionIndex(index);
+            results.computeIfAbsent(end.producerId(), _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(topic, name -> new WritableTxnMarkerTopicResult().name(name))
+                    .partitions()
+                    .add(result);
+            var written = new Written(result);
+            waiting.add(written);
+            return written;
+        }
+
+        void allStarted() {
+            started = true;
+            if (waiting.isEmpty()) {
+                answer();
+            } else {
+                timer = context.loop().schedule(timeoutMs, this::giveUp);
+            }
+        }
+
+        private void decided(Written written, ErrorCode error) {
+            if (waiting.remove(written)) {
+                written.result.errorCode(error.code());
+                if (started && waiting.isEmpty()) {
+                    answer();
+                }
+            }
+        }
+
+        private void giveUp() {
+            for (Written written : List.copyOf(waiting)) {
+                written.abandon.run();
+                decided(written, ErrorCode.REQUEST_TIMED_OUT);
+            }
+        }
+
+        private void answer() {
+            if (timer != null) {
+                timer.cancel();
+            }
+            var response = new WriteTxnMarkersResponse();
+            results.forEach((producerId, topics) ->
+                    response.markers()
+                            .add(
+                                    new WritableTxnMarkerResult()
+                                            .producerId(producerId)
+                                            .topics(List.copyOf(topics.values()))));
+            reply.send(response);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.odradek.broker.security.quota;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricSource;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.time.Clock;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What clients use of their quotas. Nothing is told of those that have none.
+public final class QuotaGauges {
+    private QuotaGauges() {}
+
+    public static void add(Metrics metrics, ClientQuotas quotas, Clock clock) {
+        add(metrics, quotas, clock, QuotaKind.PRODUCE, "Produce", "byte-rate");
+        add(metrics, quotas, clock, QuotaKind.FETCH, "Fetch", "byte-rate");
+        add(metrics, quotas, clock, QuotaKind.REQUEST, "Request", "request-time");
+    }
+
+    private static void add(
+            Metrics metrics,
+            ClientQuotas quotas,
+            Clock clock,
+            QuotaKind kind,
+            String type,
+            String rate) {
+        for (Form form : Form.values()) {
+            metrics.addAll(
+                    "kafka.server:type=" + type + form.keys,
+                    new Uses(quotas, clock, kind, rate, form));
+        }
+    }
+
+    /// A user name as Kafka writes it in quota metrics: percent-encoded, including spaces and
+    /// asterisks. Client ids are not encoded. Source: Kafka Sanitizer, ClientQuotaManager.
+    private static String sanitized(String user) {
+        return URLEncoder.encode(user, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A");
+    }
+
+    /// Whom a quota is for, as names tell it.
+    private enum Form {
+        USER(",user=*"),
+        CLIENT_ID(",client-id=*"),
+        BOTH(",user=*,client-id=*");
+
+        private final String keys;
+
+        Form(String keys) {
+            this.keys = keys;
+        }
+
+        /// @param user value of the `user` key
+        /// @return the values of the keys; null when the quota is for others
+        @Nullable List<String> values(ClientUse use, String user) {
+            boolean fits =
+                    use.user().isEmpty() == (this == CLIENT_ID)
+                            && use.clientId().isEmpty() == (this == USER);
+            if (!fits) {
+                return null;
+            }
+            return switch (this) {
+                case USER -> List.of(user);
+                case CLIENT_ID -> List.of(use.clientId());
+                case BOTH -> List.of(user, use.clientId());
+            };
+        }
+    }
+
+    /// Those of one kind and of one form of name. Whoever reads them one by one, as by JMX, gets
+    /// them as they were a moment ago, since there may be thousands.
+    private static final class Uses implements MetricSource {
+        private static final long MOMENT_MS = 1_000;
+
+        private final ClientQuotas quotas;
+        private final Clock clock;
+        private final QuotaKind kind;
+        private final String rate;
+        private final Form form;
+        private volatile Known known = new Known(Long.MIN_VALUE, Map.of());
+
+        /// @param untilMs how long they do
+        private record Known(long untilMs, Map<List<String>, Metric> metrics) {}
+
+        Uses(ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form) {
+            this.quotas = quotas;
+            this.clock = clock;
+            this.kind = kind;
+            this.rate = rate;
+            this.form = form;
+        }
+
+        @Override
+        public void forEach(Visitor visitor) {
+            look().forEach((names, metric) -> visitor.metric(metric, names.toArray(String[]::new)));
+        }
+
+        @Override
+        public @Nullable Metric find(List<String> names) {
+            Known recent = known;
+            Map<List<String>, Metric> metrics =
+                    clock.monotonicMs() < recent.untilMs() ? recent.metrics() : look();
+            return metrics.get(names);
+        }
+
+        private Map<List<String>, Metric> look() {
+            Map<List<String>, Metric> metrics = new HashMap<>();
+            for (ClientUse use : quotas.uses(kind)) {
+                // The tags of a ClientQuotaCallback are used as it returns them.
+                String user = quotas.areAsked() ? use.user() : sanitized(use.user());
+                List<String> names = form.values(use, user);
+                if (names != null) {
+                    metrics.put(names, metric(use));
+                }
+            }
+            known = new Known(clock.monotonicMs() + MOMENT_MS, metrics);
+            return metrics;
+        }
+
+        private Metric metric(ClientUse use) {
+            Map<String, Supplier<?>> attributes = new LinkedHashMap<>();
+            attributes.put(rate, use::perSecond);
+            attributes.put("throttle-time", () -> (double) use.waitMs());
+            return new Metric.Group(attributes);
+        }
+    }
+}

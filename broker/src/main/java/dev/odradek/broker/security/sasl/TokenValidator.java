@@ -1,8 +1,0 @@
-package dev.odradek.broker.security.sasl;
-
-/// Validates the tokens that OAUTHBEARER clients present. Any thread except event loops.
-interface TokenValidator {
-    /// @param text untrusted
-    /// @param nowMs since the epoch
-    BearerToken validate(String text, long nowMs) throws InvalidTokenException;
-}

@@ -1,0 +1,199 @@
+package dev.odradek.broker.security.sasl.kerberos;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/// GSSAPI by the settings. Listeners with the same login module and settings share one login at the
+/// KDC. What the JDK has for Kerberos is loaded by the first of them.
+public final class GssapiSetup implements AutoCloseable {
+    public static final String MECHANISM = "GSSAPI";
+
+    private static final String SERVICE_OPTION = "serviceName";
+
+    private final BrokerConfig config;
+    private final Disk disk;
+    private final Clock clock;
+    private final RandomGenerator random;
+    private final TaskQueue queue;
+    private final Map<Key, KerberosLogin> logins = new HashMap<>();
+
+    private record Key(JaasEntry entry, KerberosRenewal renewal, String kinit) {}
+
+    public GssapiSetup(
+            BrokerConfig config, Disk disk, Clock clock, Tasks tasks, RandomGenerator random) {
+        this.config = config;
+        this.disk = disk;
+        this.clock = clock;
+        this.random = random;
+        this.queue = tasks.queue("kerberos-ticket", 1);
+    }
+
+    /// How clients log in. They have their whole names, see [ShortNames].
+    ///
+    /// @throws InvalidSettingException when nobody could
+    public ServerMechanism server(String listener, List<JaasEntry> entries) {
+        serviceName(listener, entries);
+        KerberosConfig.check(disk);
+        KerberosLogin login = login(listener, entries);
+        String principal = login.principal();
+        if (principal != null && NativeGss.isEnabled()) {
+            return nativeServer(listener, login, principal);
+        }
+        if (principal == null || !login.hasKey()) {
+            throw new InvalidSettingException(
+                    where(listener)
+                            + " has no key that opens its clients' tickets: give the login module"
+                            + " useKeyTab=true, storeKey=true, a principal, and a keyTab with its"
+                            + " key");
+        }
+        return new GssapiServer(login::subject, principal);
+    }
+
+    private static ServerMechanism nativeServer(
+            String listener, KerberosLogin login, String principal) {
+        if (NativeGss.acceptorFailure(login.subject(), principal) == null) {
+            return new GssapiServer(login::subject, principal);
+        }
+        String failure = NativeGss.acceptorFailure(null, principal);
+        if (failure != null) {
+            throw new InvalidSettingException(
+                    where(listener)
+                            + " has no key of "
+                            + principal
+                            + " in the native GSS library, which ignores the option keyTab: set"
+                            + " the environment variable KRB5_KTNAME to the keytab ("
+                            + failure
+                            + ")");
+        }
+        return new GssapiServer(() -> null, principal);
+    }
+
+    /// How the clients of a listener get short names.
+    ///
+    /// @throws InvalidSettingException when one of the rules is none
+    public KerberosRules rules(String listener) {
+        KerberosConfig.check(disk);
+        List<String> texts =
+                config.getForListener(
+                        listener, SaslSettings.SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES);
+        try {
+            return new KerberosRules(texts, KerberosConfig.defaultRealm());
+        } catch (IllegalArgumentException e) {
+            throw InvalidSettingException.of(
+                    config.nameForListener(
+                            listener, SaslSettings.SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES),
+                    String.join(",", texts),
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// How this node logs in at others.
+    ///
+    /// @throws InvalidSettingException when it could not
+    public ClientMechanism client(String listener, List<JaasEntry> entries) {
+        String service = serviceName(listener, entries);
+        KerberosConfig.check(disk);
+        KerberosLogin login = login(listener, entries);
+        boolean isNative = NativeGss.isEnabled() && !NativeGss.canInitiate(login.subject());
+        if (!isNative && !login.hasTicket()) {
+            throw new InvalidSettingException(
+                    where(listener)
+                            + " gives this node no ticket for its logins at other nodes: remove"
+                            + " isInitiator=false from the login module");
+        }
+        return new GssapiClient(login, service, isNative);
+    }
+
+    @Override
+    public void close() {
+        queue.close();
+    }
+
+    private KerberosLogin login(String listener, List<JaasEntry> entries) {
+        JaasEntry entry =
+                entries.stream()
+                        .filter(each -> each.module() == JaasEntry.Module.KERBEROS)
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new InvalidSettingException(
+                                        where(listener)
+                                                + " needs the login module"
+                                                + " com.sun.security.auth.module.Krb5LoginModule"));
+        var renewal =
+                new KerberosRenewal(
+                        config.getForListener(
+                                listener, SaslSettings.SASL_KERBEROS_TICKET_RENEW_WINDOW_FACTOR),
+                        config.getForListener(
+                                listener, SaslSettings.SASL_KERBEROS_TICKET_RENEW_JITTER),
+                        config.getForListener(
+                                listener, SaslSettings.SASL_KERBEROS_MIN_TIME_BEFORE_RELOGIN));
+        var key =
+                new Key(
+                        entry,
+                        renewal,
+                        config.getForListener(listener, SaslSettings.SASL_KERBEROS_KINIT_CMD));
+        KerberosLogin known = logins.get(key);
+        if (known != null) {
+            return known;
+        }
+        try {
+            var source = new KerberosSource(key.entry().options(), key.kinit(), disk);
+            var login = new KerberosLogin(source, key.renewal(), queue, clock, random);
+            logins.put(key, login);
+            return login;
+        } catch (IOException e) {
+            String principal = entry.options().get("principal");
+            throw new InvalidSettingException(
+                    where(listener)
+                            + " cannot log in to Kerberos"
+                            + (principal == null ? "" : " as " + principal)
+                            + ": "
+                            + e.getMessage());
+        }
+    }
+
+    /// @throws InvalidSettingException when there is none, or there are two
+    private String serviceName(String listener, List<JaasEntry> entries) {
+        String option = JaasEntry.option(entries, SERVICE_OPTION);
+        String setting = config.getForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME);
+        if (option == null && setting == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + SaslSettings.SASL_KERBEROS_SERVICE_NAME
+                            + " for "
+                            + where(listener)
+                            + ": set it to the first part of the brokers' Kerberos principals, as in"
+                            + " kafka/host@REALM");
+        }
+        if (option != null && setting != null && !option.equals(setting)) {
+            throw InvalidSettingException.of(
+                    config.nameForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME),
+                    setting,
+                    "the JAAS configuration of listener "
+                            + listener
+                            + " has "
+                            + SERVICE_OPTION
+                            + "="
+                            + option
+                            + "; remove one of them");
+        }
+        return option == null ? String.valueOf(setting) : option;
+    }
+
+    private static String where(String listener) {
+        return "Listener " + listener + " with GSSAPI";
+    }
+}

@@ -1,0 +1,35 @@
+package dev.odradek.broker.security.sasl.kerberos;
+
+import dev.odradek.base.text.LogText;
+import dev.odradek.broker.security.sasl.mechanism.NamedExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import dev.odradek.wire.Principal;
+
+/// GSSAPI whose clients get short names, which ACLs are written for: `alice` for `alice@REALM`.
+///
+/// @param mechanism names clients by their whole Kerberos principals
+public record ShortNames(ServerMechanism mechanism, KerberosRules rules)
+        implements ServerMechanism {
+    @Override
+    public ServerExchange begin() {
+        return new NamedExchange(mechanism.begin(), this::shortened);
+    }
+
+    @Override
+    public boolean blocks() {
+        return mechanism.blocks();
+    }
+
+    private ServerExchange.Verdict shortened(ServerExchange.Accepted accepted) {
+        String client = accepted.principal().name();
+        String name = rules.name(client);
+        return name == null
+                ? new ServerExchange.Refused(
+                        null,
+                        "no rule of sasl.kerberos.principal.to.local.rules makes a plain name of "
+                                + LogText.quoted(client))
+                : new ServerExchange.Accepted(
+                        accepted.token(), new Principal("User", name), accepted.expiresMs());
+    }
+}

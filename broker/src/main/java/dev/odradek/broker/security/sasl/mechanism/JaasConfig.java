@@ -1,0 +1,184 @@
+package dev.odradek.broker.security.sasl.mechanism;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.table.SaslSettings;
+import java.io.IOException;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the login modules for a mechanism of a listener: those of the setting
+/// `listener.name.<listener>.<mechanism>.sasl.jaas.config`, or of the file that the system property
+/// `java.security.auth.login.config` names, where `<listener>.KafkaServer` goes before
+/// `KafkaServer`. Source: Kafka 4.3.1 JaasContext, JaasConfig.
+public final class JaasConfig {
+    private static final String FILE_PROPERTY = "java.security.auth.login.config";
+    private static final String FILE_ENTRY = "KafkaServer";
+    private static final String ALLOWED_PROPERTY = "org.apache.kafka.allowed.login.modules";
+    private static final String DISALLOWED_PROPERTY = "org.apache.kafka.disallowed.login.modules";
+    private static final String DISALLOWED_DEFAULT =
+            "com.sun.security.auth.module.JndiLoginModule,com.sun.security.auth.module.LdapLoginModule";
+    private static final Set<String> FLAGS =
+            Set.of("REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL");
+
+    private JaasConfig() {}
+
+    /// @return at least one
+    /// @throws InvalidSettingException when there is none, or it cannot be understood
+    public static List<JaasEntry> entries(BrokerConfig config, String listener, String mechanism) {
+        Password own = config.getForMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
+        String setting =
+                BrokerConfig.ofMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
+        return own == null
+                ? fromFile(listener.toLowerCase(Locale.ROOT), setting)
+                : List.of(parse(own.secret(), setting));
+    }
+
+    /// Reads `<login module> <flag> (<option>=<value>)* ;`.
+    ///
+    /// @param setting that has the text, for people; the text itself is a secret
+    static JaasEntry parse(String text, String setting) {
+        var tokens = new StreamTokenizer(new StringReader(text));
+        tokens.slashSlashComments(true);
+        tokens.slashStarComments(true);
+        for (char c : new char[] {'-', '_', '$'}) {
+            tokens.wordChars(c, c);
+        }
+        String module = next(tokens);
+        if (module == null) {
+            throw wrong(setting, "begins with no login module");
+        }
+        String flag = next(tokens);
+        if (flag == null || !FLAGS.contains(flag.toUpperCase(Locale.ROOT))) {
+            throw wrong(setting, "has no flag such as required after the login module");
+        }
+        Map<String, String> options = new HashMap<>();
+        String option = next(tokens);
+        while (option != null) {
+            boolean isEqual = next(tokens) == null && tokens.ttype == '=';
+            String value = isEqual ? next(tokens) : null;
+            if (value == null) {
+                throw wrong(
+                        setting,
+                        "has no value for the option "
+                                + option
+                                + "; a value that is no plain word needs double quotes");
+            }
+            options.put(option, value);
+            option = next(tokens);
+        }
+        if (tokens.ttype != ';') {
+            throw wrong(setting, "does not end with a semicolon");
+        }
+        if (next(tokens) != null) {
+            throw wrong(setting, "has more than one login module");
+        }
+        return new JaasEntry(allowedModule(module, setting), options);
+    }
+
+    /// Applies the system properties that restrict login modules. The allow list takes precedence.
+    ///
+    /// @param where the module is named, for the error message
+    private static JaasEntry.Module allowedModule(String className, String where) {
+        String allowed = System.getProperty(ALLOWED_PROPERTY);
+        boolean isAllowed =
+                allowed == null
+                        ? !lists(
+                                System.getProperty(DISALLOWED_PROPERTY, DISALLOWED_DEFAULT),
+                                className)
+                        : lists(allowed, className);
+        if (!isAllowed) {
+            throw new InvalidSettingException(
+                    "%s names the login module %s, which is not allowed: change the system property %s"
+                            .formatted(
+                                    where,
+                                    className,
+                                    allowed == null ? DISALLOWED_PROPERTY : ALLOWED_PROPERTY));
+        }
+        return JaasEntry.Module.of(className);
+    }
+
+    private static boolean lists(String commaSeparated, String className) {
+        return Stream.of(commaSeparated.split(","))
+                .map(String::trim)
+                .anyMatch(className.trim()::equals);
+    }
+
+    /// The next word or quoted text; null when something else comes, or the end.
+    private static @Nullable String next(StreamTokenizer tokens) {
+        try {
+            tokens.nextToken();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return switch (tokens.ttype) {
+            case StreamTokenizer.TT_WORD, '"', '\'' -> tokens.sval;
+            default -> null;
+        };
+    }
+
+    private static InvalidSettingException wrong(String setting, String what) {
+        return new InvalidSettingException(
+                "Invalid value "
+                        + new Password("")
+                        + " for configuration "
+                        + setting
+                        + ": it "
+                        + what);
+    }
+
+    private static List<JaasEntry> fromFile(String listener, String setting) {
+        String file = System.getProperty(FILE_PROPERTY);
+        AppConfigurationEntry[] found;
+        try {
+            Configuration all = Configuration.getConfiguration();
+            found = all.getAppConfigurationEntry(listener + "." + FILE_ENTRY);
+            found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
+        } catch (SecurityException e) {
+            throw new InvalidSettingException(
+                    "The system property "
+                            + FILE_PROPERTY
+                            + "="
+                            + file
+                            + " names no JAAS configuration: "
+                            + e.getMessage());
+        }
+        if (found == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + setting
+                            + ": set it, or have the system property "
+                            + FILE_PROPERTY
+                            + " ("
+                            + (file == null ? "not set" : file)
+                            + ") name a file with an entry "
+                            + FILE_ENTRY
+                            + " or "
+                            + listener
+                            + "."
+                            + FILE_ENTRY);
+        }
+        List<JaasEntry> entries = new ArrayList<>();
+        for (AppConfigurationEntry entry : found) {
+            Map<String, String> options = new HashMap<>();
+            entry.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
+            entries.add(
+                    new JaasEntry(
+                            allowedModule(entry.getLoginModuleName(), "The JAAS configuration"),
+                            options));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,74 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.broker.security.sasl.mechanism.UserPassword;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// How this node proves to a provider of tokens who it is. Source: RFC 6749 section 4.4, RFC 7523
+/// section 2; Kafka 4.3.1 ClientSecretRequestFormatter, ClientAssertionRequestFormatter,
+/// JwtBearerRequestFormatter.
+sealed interface Grant {
+    /// The fields of the request, not yet encoded; the caller may add some.
+    ///
+    /// @throws IOException when they cannot be made, with the reason for people
+    Map<String, String> form() throws IOException;
+
+    default Map<String, String> headers() {
+        return Map.of();
+    }
+
+    /// An id and a secret.
+    record Secret(UserPassword client) implements Grant {
+        @Override
+        public Map<String, String> form() {
+            return fields("grant_type", "client_credentials");
+        }
+
+        @Override
+        public Map<String, String> headers() {
+            byte[] both =
+                    (client.user() + ":" + client.password()).getBytes(StandardCharsets.UTF_8);
+            return Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(both));
+        }
+    }
+
+    /// An assertion in place of the secret.
+    ///
+    /// @param id of the client, for providers that do not take it from the assertion
+    record SignedClient(Assertion assertion, @Nullable String id) implements Grant {
+        @Override
+        public Map<String, String> form() throws IOException {
+            Map<String, String> form =
+                    fields(
+                            "client_assertion_type",
+                            "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
+            form.put("client_assertion", assertion.text());
+            form.put("grant_type", "client_credentials");
+            if (id != null) {
+                form.put("client_id", id);
+            }
+            return form;
+        }
+    }
+
+    /// An assertion that is exchanged for the token.
+    record Bearer(Assertion assertion) implements Grant {
+        @Override
+        public Map<String, String> form() throws IOException {
+            Map<String, String> form =
+                    fields("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer");
+            form.put("assertion", assertion.text());
+            return form;
+        }
+    }
+
+    private static Map<String, String> fields(String name, String value) {
+        var fields = new LinkedHashMap<String, String>();
+        fields.put(name, value);
+        return fields;
+    }
+}

@@ -1,0 +1,177 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.security.Key;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.VerificationJwkSelector;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwx.JsonWebStructure;
+import org.jose4j.keys.resolvers.VerificationKeyResolver;
+import org.jose4j.lang.JoseException;
+import org.jose4j.lang.UnresolvableKeyException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Selects the key that verifies a token from the issuer's JSON Web Key Set. A set at a URL is
+/// refreshed periodically, and a file is read for each token. If that fails, the previous keys stay
+/// in use. Source: RFC 7517; Kafka 4.3.1 RefreshingHttpsJwks, JwksFileVerificationKeyResolver.
+///
+/// Threads: any except event loops. Refreshes from a URL run on the queue.
+final class IssuerKeys implements VerificationKeyResolver {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
+    private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
+
+    /// Shortest interval between refreshes that unknown keys trigger: any client can name one.
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int FIRST_READ_ATTEMPTS = 4;
+
+    private final OAuthResource source;
+    private final TaskQueue queue;
+    private final Clock clock;
+    private final long refreshMs;
+    private final ExponentialBackoff pause;
+    private final AtomicLong nextLookNanos;
+    private volatile Read last;
+
+    private record Read(List<JsonWebKey> keys, String text) {}
+
+    /// Reads the keys for the first time.
+    ///
+    /// @param queue owns the refreshing
+    /// @param refreshMs `sasl.oauthbearer.jwks.endpoint.refresh.ms`
+    /// @param pause after failures, by `sasl.oauthbearer.jwks.endpoint.retry.backoff.ms` and its
+    ///   maximum
+    /// @throws InvalidSettingException when they cannot be read: nobody could log in
+    IssuerKeys(
+            OAuthResource source,
+            TaskQueue queue,
+            Clock clock,
+            long refreshMs,
+            ExponentialBackoff pause) {
+        this.source = source;
+        this.queue = queue;
+        this.clock = clock;
+        this.refreshMs = refreshMs;
+        this.pause = pause;
+        this.nextLookNanos = new AtomicLong(clock.nanoTime());
+        try {
+            this.last = firstRead();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new InvalidSettingException(
+                    "The keys that verify tokens cannot be read from "
+                            + source
+                            + ", see sasl.oauthbearer.jwks.endpoint.url: "
+                            + e.getMessage());
+        }
+        if (!source.isFile()) {
+            queue.schedule(refreshMs, this::refresh);
+        }
+    }
+
+    @Override
+    public Key resolveKey(JsonWebSignature token, List<JsonWebStructure> enclosing)
+            throws UnresolvableKeyException {
+        JsonWebKey key;
+        try {
+            key =
+                    new VerificationJwkSelector()
+                            .selectWithVerifySignatureDisambiguate(token, current());
+        } catch (JoseException e) {
+            throw new UnresolvableKeyException(e.getMessage(), e);
+        }
+        if (key == null) {
+            lookAgain();
+            throw new UnresolvableKeyException(
+                    "the issuer has no signing key with id %s for algorithm %s"
+                            .formatted(
+                                    token.getKeyIdHeaderValue(), token.getAlgorithmHeaderValue()));
+        }
+        return key.getKey();
+    }
+
+    private List<JsonWebKey> current() {
+        if (source.isFile()) {
+            try {
+                String text = source.get();
+                if (!text.equals(last.text())) {
+                    last = parse(text);
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                failed(e);
+            }
+        }
+        return last.keys();
+    }
+
+    /// Refreshes the keys early, because the issuer may have rotated them.
+    private void lookAgain() {
+        long now = clock.nanoTime();
+        long next = nextLookNanos.get();
+        if (!source.isFile()
+                && now - next >= 0
+                && nextLookNanos.compareAndSet(next, now + LOOK_AGAIN_NANOS)) {
+            queue.offer(() -> {
+                try {
+                    last = read();
+                } catch (IOException | IllegalArgumentException e) {
+                    failed(e);
+                }
+            });
+        }
+    }
+
+    private void refresh() {
+        long waitMs = refreshMs;
+        try {
+            last = read();
+            pause.onSuccess();
+        } catch (IOException | IllegalArgumentException e) {
+            failed(e);
+            waitMs = pause.onFailure();
+        }
+        queue.schedule(waitMs, this::refresh);
+    }
+
+    /// Repeats a request that fails quickly, since a failure here stops the node.
+    private Read firstRead() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read();
+            } catch (IOException e) {
+                if (attempt == FIRST_READ_ATTEMPTS || e instanceof SocketTimeoutException) {
+                    throw e;
+                }
+                log.debug("Reading the JWKS from {} failed, retrying", source, e);
+            }
+        }
+    }
+
+    private Read read() throws IOException {
+        return parse(source.get());
+    }
+
+    /// Skips keys that cannot be parsed, as RFC 7517 section 5 recommends.
+    private static Read parse(String text) throws IOException {
+        try {
+            return new Read(List.copyOf(new JsonWebKeySet(text).getJsonWebKeys()), text);
+        } catch (JoseException | ClassCastException _) {
+            // The parser's message may quote secret keys.
+            throw new IOException("it is not a JSON Web Key Set");
+        }
+    }
+
+    private void failed(Exception e) {
+        failures.error("Reading the JWKS from " + source + " failed, keeping the previous keys", e);
+    }
+}

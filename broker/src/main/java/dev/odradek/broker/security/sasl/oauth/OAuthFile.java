@@ -1,0 +1,51 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.security.SmallFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/// A file for the logins of this node, read anew whenever it is needed. Only those are touched that
+/// whoever starts the process allows by the system property
+/// `org.apache.kafka.sasl.oauthbearer.allowed.files`. Source: Kafka 4.3.1 ConfigurationUtils.
+///
+/// @param setting that names it, for people
+record OAuthFile(Setting<?> setting, Path path, Disk disk) {
+    private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.files";
+
+    /// @throws InvalidSettingException when it is not allowed
+    static OAuthFile of(Setting<?> setting, String text, Disk disk) {
+        Path path = LocalPath.of(text, "configuration " + setting).toAbsolutePath();
+        boolean isAllowed =
+                Arrays.stream(System.getProperty(ALLOWED, "").split(","))
+                        .anyMatch(each -> each.trim().equals(path.toString()));
+        var file = new OAuthFile(setting, path, disk);
+        if (!isAllowed) {
+            throw new InvalidSettingException(
+                    file.told("it must be in the list of the system property " + ALLOWED));
+        }
+        return file;
+    }
+
+    String read() throws IOException {
+        try {
+            return new String(SmallFile.read(disk, path), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// @param why and what to do
+    IOException refusal(String why) {
+        return new IOException(told(why));
+    }
+
+    private String told(String why) {
+        return setting + "=" + path + " cannot be used: " + why;
+    }
+}

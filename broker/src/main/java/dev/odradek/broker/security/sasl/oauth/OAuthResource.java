@@ -1,0 +1,64 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.broker.config.file.LocalPath;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.security.SmallFile;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+
+/// An endpoint of an OAuth provider, or a file in its place.
+record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
+    private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+
+    /// Parses the URL of a setting, which must be listed in the system property
+    /// `org.apache.kafka.sasl.oauthbearer.allowed.urls`. Source: Kafka 4.3.1 ConfigurationUtils.
+    ///
+    /// @throws InvalidSettingException if it is not a URL, or not allowed
+    static URI allowedUrl(String setting, String text) {
+        boolean isAllowed =
+                Arrays.stream(System.getProperty(ALLOWED, "").split(","))
+                        .anyMatch(each -> each.trim().equals(text));
+        if (!isAllowed) {
+            throw InvalidSettingException.of(
+                    setting, text, "must be in the list of the system property " + ALLOWED);
+        }
+        try {
+            var url = new URI(text);
+            if (url.getScheme() == null || !url.getScheme().matches("(?i)https?|file")) {
+                throw InvalidSettingException.of(
+                        setting, text, "must begin with https:, http: or file:");
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw InvalidSettingException.of(setting, text, "must be a URL: " + e.getReason());
+        }
+    }
+
+    boolean isFile() {
+        return "file".equalsIgnoreCase(url.getScheme());
+    }
+
+    String get() throws IOException {
+        if (!isFile()) {
+            return http.get(url);
+        }
+        String path = url.isOpaque() ? url.getSchemeSpecificPart() : url.getPath();
+        return new String(
+                SmallFile.read(disk, LocalPath.of(path, "the URL " + url)), StandardCharsets.UTF_8);
+    }
+
+    /// @param form URL-encoded
+    String post(Map<String, String> headers, String form) throws IOException {
+        return http.post(url, headers, form);
+    }
+
+    @Override
+    public String toString() {
+        return url.toString();
+    }
+}

@@ -1,0 +1,176 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.KafkaClasses;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import dev.odradek.broker.security.tls.ClientSockets;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// Sets up the built-in OAUTHBEARER from the settings of one listener. `SaslPlugs` has made sure
+/// that they name no custom class.
+///
+/// @param entries the listener's JAAS configuration
+/// @param queue refreshes the issuer's keys and the node's token
+public record OAuthSetup(
+        BrokerConfig config,
+        String listener,
+        List<JaasEntry> entries,
+        Disk disk,
+        Clock clock,
+        TaskQueue queue) {
+    public static final String MECHANISM = "OAUTHBEARER";
+
+    /// Prefix of the JAAS options from which Kafka's default login handler builds a token.
+    public static final String UNSECURED_LOGIN_OPTIONS = "unsecuredLogin";
+
+    private static final int TIMEOUT_MS_DEFAULT = 10_000;
+
+    /// Keeps a backoff of 0 from flooding a provider that is down: retries never stop.
+    private static final long BACKOFF_MAX_MS_MIN = 100;
+
+    /// The server side. Unlike Kafka, a listener accepts unsigned tokens only if it names the
+    /// handler for them.
+    ///
+    /// @throws InvalidSettingException if tokens cannot be validated as the settings say
+    public ServerMechanism server() {
+        String handler = get(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS);
+        if (KafkaClasses.UNSECURED_VALIDATOR_HANDLER.equals(handler)) {
+            return new OAuthServer(UnsecuredTokenValidator.of(entries, listener), clock);
+        }
+        Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL;
+        String url = get(urlSetting);
+        if (url == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + urlSetting
+                            + " for listener "
+                            + listener
+                            + ": without the issuer's keys any client could forge a token; to allow"
+                            + " that, set "
+                            + SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS
+                            + "="
+                            + KafkaClasses.UNSECURED_VALIDATOR_HANDLER);
+        }
+        if (handler == null) {
+            rejectUnsecuredValidation();
+        }
+        String issuer = get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_ISSUER);
+        var keys =
+                new IssuerKeys(
+                        resource(urlSetting.name(), url),
+                        queue,
+                        clock,
+                        get(SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS),
+                        backoff(
+                                SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS,
+                                SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS));
+        return new OAuthServer(
+                new SignedTokenValidator(
+                        keys,
+                        issuer == null || issuer.isBlank() ? null : issuer,
+                        get(SaslSettings.SASL_OAUTHBEARER_EXPECTED_AUDIENCE),
+                        get(SaslSettings.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS),
+                        get(SaslSettings.SASL_OAUTHBEARER_SUB_CLAIM_NAME),
+                        get(SaslSettings.SASL_OAUTHBEARER_SCOPE_CLAIM_NAME)),
+                clock);
+    }
+
+    /// Without a handler, the issuer's keys and settings for unverified tokens contradict each
+    /// other, and one of them would have to be ignored.
+    private void rejectUnsecuredValidation() {
+        Set<String> conflicts = new TreeSet<>(JaasEntry.options(entries, "").keySet());
+        conflicts.retainAll(UnsecuredTokenValidator.OPTIONS);
+        Setting<String> validator = SaslSettings.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS;
+        if (get(validator).equals(KafkaClasses.CLIENT_VALIDATOR)) {
+            conflicts.add(validator + "=" + KafkaClasses.CLIENT_VALIDATOR);
+        }
+        if (!conflicts.isEmpty()) {
+            throw new InvalidSettingException(
+                    "Listener %s has both %s and settings for unverified tokens (%s): remove them, or choose with %s"
+                            .formatted(
+                                    listener,
+                                    SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
+                                    String.join(", ", conflicts),
+                                    SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
+        }
+    }
+
+    /// The client side.
+    ///
+    /// @param random cryptographically secure
+    /// @throws InvalidSettingException if the settings do not say where a token comes from
+    public ClientMechanism client(RandomGenerator random) {
+        var token =
+                new RefreshingToken(
+                        new TokenSetup(this, entries, random).source(),
+                        new RefreshSchedule(
+                                get(SaslSettings.SASL_LOGIN_REFRESH_WINDOW_FACTOR),
+                                get(SaslSettings.SASL_LOGIN_REFRESH_WINDOW_JITTER),
+                                get(SaslSettings.SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS) * 1000L,
+                                get(SaslSettings.SASL_LOGIN_REFRESH_BUFFER_SECONDS) * 1000L),
+                        backoff(
+                                SaslSettings.SASL_LOGIN_RETRY_BACKOFF_MS,
+                                SaslSettings.SASL_LOGIN_RETRY_BACKOFF_MAX_MS),
+                        queue,
+                        clock,
+                        random);
+        return new OAuthClient(token, OAuthExtensions.of(entries, listener));
+    }
+
+    private ExponentialBackoff backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
+        return new ExponentialBackoff(
+                Math.max(get(initialMs), 1), Math.max(get(maxMs), BACKOFF_MAX_MS_MIN));
+    }
+
+    /// @param setting that has the URL, for error messages
+    OAuthResource resource(String setting, String text) {
+        URI url = OAuthResource.allowedUrl(setting, text);
+        return new OAuthResource(
+                url,
+                disk,
+                new OAuthHttpClient(
+                        timeoutMs(SaslSettings.SASL_LOGIN_CONNECT_TIMEOUT_MS),
+                        timeoutMs(SaslSettings.SASL_LOGIN_READ_TIMEOUT_MS),
+                        "https".equalsIgnoreCase(url.getScheme()) ? tls() : null));
+    }
+
+    private int timeoutMs(Setting<@Nullable Integer> setting) {
+        return Objects.requireNonNullElse(get(setting), TIMEOUT_MS_DEFAULT);
+    }
+
+    /// TLS by the `ssl.*` options of the JAAS entry, or null if it has none.
+    private @Nullable SSLSocketFactory tls() {
+        Map<String, String> options = JaasEntry.options(entries, "ssl.");
+        try {
+            return options.isEmpty()
+                    ? null
+                    : ClientSockets.of(config, listener, options, disk, clock.wallMs());
+        } catch (InvalidSettingException e) {
+            throw new InvalidSettingException(
+                    "Invalid JAAS option for the connection to the OAuth provider: " + e.line());
+        }
+    }
+
+    /// The value for the mechanism, else for the listener, else for the node.
+    <T extends @Nullable Object> T get(Setting<T> setting) {
+        var own = config.getForMechanism(listener, MECHANISM, setting);
+        return own == null ? config.getForListener(listener, setting) : own;
+    }
+}

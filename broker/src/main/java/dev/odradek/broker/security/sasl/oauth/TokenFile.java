@@ -1,0 +1,16 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import java.io.IOException;
+
+/// A file that somebody else puts tokens into. Source: Kafka 4.3.1 FileJwtRetriever.
+record TokenFile(OAuthResource file) implements TokenSource {
+    @Override
+    public String token() throws IOException {
+        return file.get().trim();
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+}

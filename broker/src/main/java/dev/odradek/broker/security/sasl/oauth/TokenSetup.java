@@ -1,0 +1,180 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.config.setting.Password;
+import dev.odradek.broker.config.setting.Setting;
+import dev.odradek.broker.config.table.SaslSettings;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.mechanism.KafkaClasses;
+import dev.odradek.broker.security.sasl.mechanism.UserPassword;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Where the tokens for this node's logins come from, by the settings of one listener. The names of
+/// Kafka's retrievers choose among what is built here. Source: Kafka 4.3.1 DefaultJwtRetriever,
+/// ClientCredentialsRequestFormatterFactory, ConfigOrJaas.
+///
+/// @param entries their deprecated options stand in for settings that are not there
+/// @param random for ids that nobody can guess
+record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator random) {
+    private static final Map<String, Setting<@Nullable String>> CLAIMS =
+            Map.of(
+                    "aud",
+                    SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_AUD,
+                    "iss",
+                    SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS,
+                    "sub",
+                    SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_SUB);
+
+    TokenSetup {
+        entries = List.copyOf(entries);
+    }
+
+    /// @throws InvalidSettingException when the settings do not say where a token comes from, or a
+    ///   file that they name is of no use
+    TokenSource source() {
+        String retriever = setup.get(SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS);
+        Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
+        String url = setup.get(urlSetting);
+        if (url == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + urlSetting
+                            + ": it says where this node gets the token for its logins at listener "
+                            + setup.listener());
+        }
+        OAuthResource resource = setup.resource(urlSetting.name(), url);
+        boolean needsFile = retriever.equals(KafkaClasses.FILE_RETRIEVER);
+        boolean allowsFile = needsFile || retriever.equals(KafkaClasses.DEFAULT_RETRIEVER);
+        if (resource.isFile() ? !allowsFile : needsFile) {
+            throw new InvalidSettingException(
+                    "Invalid value "
+                            + url
+                            + " for configuration "
+                            + urlSetting
+                            + ": "
+                            + retriever
+                            + " needs one that begins with "
+                            + (resource.isFile() ? "https: or http:" : "file:"));
+        }
+        if (resource.isFile()) {
+            return new TokenFile(resource);
+        }
+        return retriever.equals(KafkaClasses.JWT_BEARER_RETRIEVER)
+                ? new TokenEndpoint(
+                        resource,
+                        new Grant.Bearer(assertion()),
+                        text(SaslSettings.SASL_OAUTHBEARER_SCOPE))
+                : new TokenEndpoint(
+                        resource,
+                        credentials(resource),
+                        textOrOption(SaslSettings.SASL_OAUTHBEARER_SCOPE, "scope"));
+    }
+
+    private Grant credentials(OAuthResource provider) {
+        Setting<@Nullable String> idSetting =
+                SaslSettings.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_ID;
+        Setting<@Nullable Password> secretSetting =
+                SaslSettings.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET;
+        String id = textOrOption(idSetting, "clientId");
+        if (text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE) != null
+                || setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS) != null) {
+            return new Grant.SignedClient(assertion(), id);
+        }
+        Password set = setup.get(secretSetting);
+        String secret =
+                trimmed(set == null ? JaasEntry.option(entries, "clientSecret") : set.secret());
+        if (id == null || secret == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + (id == null ? idSetting : secretSetting)
+                            + ": the provider at "
+                            + provider
+                            + " gives this node a token for an id and a secret, or for an"
+                            + " assertion, see "
+                            + SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS);
+        }
+        return new Grant.Secret(new UserPassword(id, secret));
+    }
+
+    /// Makes one at once: a key that is of no use shows when the node starts, not in the night when
+    /// its first token ends.
+    private Assertion assertion() {
+        String ready = text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE);
+        Assertion assertion =
+                ready == null
+                        ? signedHere()
+                        : new Assertion.InFile(
+                                file(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE, ready));
+        try {
+            assertion.text();
+            return assertion;
+        } catch (IOException e) {
+            throw new InvalidSettingException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Assertion signedHere() {
+        Setting<@Nullable String> keySetting =
+                SaslSettings.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE;
+        String key = text(keySetting);
+        if (key == null) {
+            throw new InvalidSettingException(
+                    "Missing configuration "
+                            + keySetting
+                            + ": it signs the assertions for which this node gets the token for its"
+                            + " logins at listener "
+                            + setup.listener());
+        }
+        var claims = new HashMap<String, String>();
+        for (Map.Entry<String, Setting<@Nullable String>> claim : CLAIMS.entrySet()) {
+            String value = text(claim.getValue());
+            if (value != null) {
+                claims.put(claim.getKey(), value);
+            }
+        }
+        Setting<@Nullable String> templateSetting =
+                SaslSettings.SASL_OAUTHBEARER_ASSERTION_TEMPLATE_FILE;
+        String template = text(templateSetting);
+        String algorithm = setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_ALGORITHM);
+        return new SignedAssertion(
+                new AssertionKey(
+                        AssertionKey.Algorithm.valueOf(algorithm.toUpperCase(Locale.ROOT)),
+                        file(keySetting, key),
+                        setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE)),
+                claims,
+                template == null ? null : file(templateSetting, template),
+                new SignedAssertion.Validity(
+                        setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_NBF_SECONDS),
+                        setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_EXP_SECONDS)),
+                setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_JTI_INCLUDE)
+                        ? random
+                        : null,
+                setup.clock());
+    }
+
+    private OAuthFile file(Setting<?> setting, String path) {
+        return OAuthFile.of(setting, path, setup.disk());
+    }
+
+    /// The value of the setting, and only where there is none that of the JAAS entry.
+    private @Nullable String textOrOption(Setting<@Nullable String> setting, String option) {
+        return setup.get(setting) == null
+                ? trimmed(JaasEntry.option(entries, option))
+                : text(setting);
+    }
+
+    private @Nullable String text(Setting<@Nullable String> setting) {
+        return trimmed(setup.get(setting));
+    }
+
+    /// Null for what is blank.
+    private static @Nullable String trimmed(@Nullable String text) {
+        return text == null || text.isBlank() ? null : text.trim();
+    }
+}

@@ -1,0 +1,226 @@
+package dev.odradek.broker.security.sasl.scram;
+
+import dev.odradek.base.text.LogText;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
+import dev.odradek.metadata.ScramCredential;
+import dev.odradek.metadata.ScramMechanism;
+import dev.odradek.wire.Principal;
+import java.math.BigInteger;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// SCRAM: the cluster keeps what proves a password. Source: RFC 5802; Kafka 4.3.1 ScramSaslServer.
+public final class ScramServer implements ServerMechanism {
+    private static final int NONCE_BYTES = 18;
+    private static final int DECOY_SALT_BYTES = 16;
+
+    /// Kafka's extension of the first message, for who logs in by a delegation token.
+    static final String BY_TOKEN = "tokenauth=true";
+
+    /// For a cluster that has none.
+    public static final Tokens NO_TOKENS = (_, _) -> null;
+
+    private final ScramMechanism mechanism;
+    private final Users users;
+    private final Tokens tokens;
+    private final String clusterId;
+    private final RandomGenerator random;
+
+    /// Who may log in. Any thread.
+    public interface Users {
+        /// The credential of a user for this mechanism; null when there is none.
+        @Nullable ScramCredential credential(String name);
+    }
+
+    /// The delegation tokens by which one may log in instead. Any thread.
+    public interface Tokens {
+        /// Null when there is no such token any more.
+        ///
+        /// @param salt for its credential
+        @Nullable Account account(String tokenId, byte[] salt);
+    }
+
+    /// Who somebody is once he has proved to know the password.
+    ///
+    /// @param expiresMs when he no longer is, in ms since the epoch, or [Accepted#NEVER]
+    record Account(ScramCredential credential, Principal principal, long expiresMs) {}
+
+    /// Without delegation tokens.
+    public ScramServer(
+            ScramMechanism mechanism, Users users, String clusterId, RandomGenerator random) {
+        this(mechanism, users, NO_TOKENS, clusterId, random);
+    }
+
+    /// @param clusterId nobody knows it before a login
+    /// @param random nobody can guess what it yields
+    public ScramServer(
+            ScramMechanism mechanism,
+            Users users,
+            Tokens tokens,
+            String clusterId,
+            RandomGenerator random) {
+        this.mechanism = mechanism;
+        this.users = users;
+        this.tokens = tokens;
+        this.clusterId = clusterId;
+        this.random = random;
+    }
+
+    @Override
+    public ServerExchange begin() {
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        return new Exchange(ScramText.encoded(nonce));
+    }
+
+    /// The credential of a token is made when it is first used.
+    @Override
+    public boolean blocks() {
+        return !tokens.equals(NO_TOKENS);
+    }
+
+    private Account account(String user, boolean isToken) {
+        if (isToken) {
+            ScramCredential decoy = decoy(user);
+            Account token = tokens.account(user, decoy.salt());
+            return token == null ? new Account(decoy, Principal.ANONYMOUS, 0) : token;
+        }
+        ScramCredential credential = users.credential(user);
+        return new Account(
+                credential == null ? decoy(user) : credential,
+                new Principal("User", user),
+                ServerExchange.Accepted.NEVER);
+    }
+
+    /// Whether a first message has Kafka's extension, which comes last.
+    private static boolean isByToken(ScramText first) {
+        for (int i = 4; i < first.size(); i++) {
+            if (first.part(i).equalsIgnoreCase(BY_TOKEN)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// What is asked of a user who does not exist: the same each time and on each node, and as if
+    /// `kafka-configs.sh` had made it, so that nobody finds out who exists. No password fits.
+    private ScramCredential decoy(String user) {
+        byte[] secret = mechanism.hmac(ScramText.bytes(clusterId), ScramText.bytes(user));
+        String salt =
+                new BigInteger(1, Arrays.copyOf(secret, DECOY_SALT_BYTES))
+                        .toString(Character.MAX_RADIX);
+        return new ScramCredential(
+                ScramText.bytes(salt), secret, secret, ScramMechanism.ITERATIONS_MIN);
+    }
+
+    /// ```
+    /// client: n,,n=alice,r=<nonce>           server: r=<nonce><ours>,s=<salt>,i=<iterations>
+    /// client: c=biws,r=<nonce><ours>,p=<proof>     server: v=<signature>
+    /// ```
+    final class Exchange implements ServerExchange {
+        private final String ours;
+        private @Nullable Opening opening;
+
+        /// What the first two messages have settled.
+        ///
+        /// @param refusal why a wrong proof is refused, for the log
+        private record Opening(
+                String refusal, Account account, String nonce, String header, String messages) {}
+
+        /// @param ours this side's part of the nonce
+        Exchange(String ours) {
+            this.ours = ours;
+        }
+
+        @Override
+        public Verdict next(byte[] token) {
+            var message = new ScramText(token);
+            return opening == null ? onFirst(message) : onFinal(message, opening);
+        }
+
+        private Verdict onFirst(ScramText first) {
+            String saslName = first.value(2, 'n');
+            String nonce = first.value(3, 'r');
+            String user = saslName == null ? null : ScramText.user(saslName);
+            String authorizationId = first.value(1, 'a');
+            if (!first.part(0).equals("n")
+                    || (authorizationId == null && !first.part(1).isEmpty())
+                    || user == null
+                    || nonce == null) {
+                return vague("the first message is none of SCRAM, or asks for channel binding");
+            }
+            if (authorizationId != null && !authorizationId.equals(saslName)) {
+                String text =
+                        "Authentication failed: Client requested an authorization id that is"
+                                + " different from username";
+                return new Refused(text, text);
+            }
+            boolean isToken = isByToken(first);
+            Account account = account(user, isToken);
+            ScramCredential credential = account.credential();
+            String answer =
+                    "r="
+                            + nonce
+                            + ours
+                            + ",s="
+                            + ScramText.encoded(credential.salt())
+                            + ",i="
+                            + credential.iterations();
+            opening =
+                    new Opening(
+                            refusal(user, isToken),
+                            account,
+                            nonce + ours,
+                            first.part(0) + "," + first.part(1) + ",",
+                            first.from(2) + "," + answer);
+            return new Challenge(ScramText.bytes(answer));
+        }
+
+        private Verdict onFinal(ScramText last, Opening opened) {
+            String withoutProof = last.before(",p=");
+            byte[] proof = ScramText.decoded(last.value(last.size() - 1, 'p'));
+            byte[] binding = ScramText.decoded(last.value(0, 'c'));
+            if (withoutProof == null || proof == null || binding == null) {
+                return vague("the final message is none of SCRAM");
+            }
+            if (!Arrays.equals(binding, ScramText.bytes(opened.header()))
+                    || !opened.nonce().equals(last.value(1, 'r'))) {
+                return vague("the final message belongs to another login");
+            }
+            byte[] messages = ScramText.bytes(opened.messages() + "," + withoutProof);
+            ScramCredential credential = opened.account().credential();
+            byte[] clientKey = mechanism.hmac(credential.storedKey(), messages);
+            boolean fits = proof.length == clientKey.length;
+            for (int i = 0; fits && i < proof.length; i++) {
+                clientKey[i] ^= proof[i];
+            }
+            if (!fits
+                    || !MessageDigest.isEqual(mechanism.hash(clientKey), credential.storedKey())) {
+                return vague(opened.refusal());
+            }
+            String answer =
+                    "v=" + ScramText.encoded(mechanism.hmac(credential.serverKey(), messages));
+            return new Accepted(
+                    ScramText.bytes(answer),
+                    opened.account().principal(),
+                    opened.account().expiresMs());
+        }
+
+        private static String refusal(String user, boolean isToken) {
+            return isToken
+                    ? "wrong HMAC for delegation token "
+                            + LogText.quoted(user)
+                            + ", or there is no such token any more"
+                    : "wrong password for user "
+                            + LogText.quoted(user)
+                            + ", or the user has no credential for this mechanism";
+        }
+
+        private static Refused vague(String reason) {
+            return new Refused(null, reason);
+        }
+    }
+}

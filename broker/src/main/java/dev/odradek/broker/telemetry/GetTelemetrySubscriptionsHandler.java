@@ -1,0 +1,33 @@
+package dev.odradek.broker.telemetry;
+
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.GetTelemetrySubscriptionsRequest;
+import dev.odradek.wire.message.GetTelemetrySubscriptionsResponse;
+
+/// GetTelemetrySubscriptions: which metrics a client is to push, and how often (KIP-714).
+public final class GetTelemetrySubscriptionsHandler
+        implements RequestHandler<
+                GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> {
+    private final ClientMetrics metrics;
+
+    public GetTelemetrySubscriptionsHandler(ClientMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    @Override
+    public Api<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> api() {
+        return Apis.GET_TELEMETRY_SUBSCRIPTIONS;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            GetTelemetrySubscriptionsRequest request,
+            Reply<GetTelemetrySubscriptionsResponse> reply) {
+        reply.send(metrics.ask(context, request));
+    }
+}

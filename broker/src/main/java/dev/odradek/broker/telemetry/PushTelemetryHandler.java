@@ -1,0 +1,53 @@
+package dev.odradek.broker.telemetry;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.PushTelemetryRequest;
+import dev.odradek.wire.message.PushTelemetryResponse;
+
+/// PushTelemetry: takes the metrics of a client (KIP-714).
+public final class PushTelemetryHandler
+        implements RequestHandler<PushTelemetryRequest, PushTelemetryResponse> {
+    private final ClientMetrics metrics;
+    private final WorkerPool workers;
+
+    /// @param workers read the metrics and ask classes of the user's, which may block
+    public PushTelemetryHandler(ClientMetrics metrics, WorkerPool workers) {
+        this.metrics = metrics;
+        this.workers = workers;
+    }
+
+    @Override
+    public Api<PushTelemetryRequest, PushTelemetryResponse> api() {
+        return Apis.PUSH_TELEMETRY;
+    }
+
+    @Override
+    public void handle(
+            RequestContext context,
+            PushTelemetryRequest request,
+            Reply<PushTelemetryResponse> reply) {
+        Admission admission = metrics.admit(context, request);
+        if (admission.error() != ErrorCode.NONE || request.metrics().length == 0) {
+            reply.send(answer(admission.error()));
+            return;
+        }
+        WorkerAnswer.give(
+                workers,
+                this,
+                context,
+                request,
+                reply,
+                () -> answer(metrics.take(context, request, admission)));
+    }
+
+    private static PushTelemetryResponse answer(ErrorCode error) {
+        return new PushTelemetryResponse().errorCode(error.code());
+    }
+}

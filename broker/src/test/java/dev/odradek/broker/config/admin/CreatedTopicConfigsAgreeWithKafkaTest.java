@@ -1,0 +1,76 @@
+package dev.odradek.broker.config.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.StartTest;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ConfigsImage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.metadata.KafkaConfigSchema;
+import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
+
+/// The settings in the answer to CreateTopics against those of Apache Kafka. Its rules are not
+/// those of DescribeConfigs: there `log.roll.hours` is no source of `segment.ms`.
+class CreatedTopicConfigsAgreeWithKafkaTest {
+    private static final Map<String, String> FOR_ALL =
+            Map.of("log.retention.ms", "86400000", "log.cleanup.policy", "compact,delete");
+    private static final Map<String, String> FOR_ONE = Map.of("log.segment.bytes", "2097152");
+
+    private final Map<String, String> file = StartTest.minimal();
+
+    @Test
+    void withWhatTheFileSaysAndTheDefaults() {
+        file.put("log.roll.hours", "24");
+        file.put("log.retention.minutes", "30");
+        file.put("compression.type", "zstd");
+
+        agree(Map.of(), Map.of(), Map.of());
+    }
+
+    @Test
+    void withWhatIsSetAtRunTime() {
+        file.put("log.retention.hours", "24");
+        file.put("log.segment.bytes", "1048576");
+
+        agree(FOR_ALL, FOR_ONE, Map.of());
+    }
+
+    @Test
+    void withWhatTheTopicHasOfItsOwn() {
+        agree(FOR_ALL, FOR_ONE, Map.of("retention.ms", "5000", "internal.segment.bytes", "9"));
+    }
+
+    private void agree(
+            Map<String, String> forAll, Map<String, String> forOne, Map<String, String> own) {
+        var config = BrokerConfig.of(file);
+        var configs =
+                new ConfigsImage(
+                        ConfigsImage.EMPTY
+                                .byResource()
+                                .plus(ConfigResource.ALL_BROKERS, TreePMap.from(forAll))
+                                .plus(
+                                        ConfigResource.broker(config.nodeId()),
+                                        TreePMap.from(forOne)));
+        Map<String, List<Object>> ours = new TreeMap<>();
+        for (var each : new ClusterConfigRules(() -> config).topicConfigs(configs, own)) {
+            ours.put(each.name(), List.of(String.valueOf(each.value()), each.source()));
+        }
+
+        Map<String, List<Object>> theirs = new TreeMap<>();
+        KafkaRaftServer.configSchema()
+                .resolveEffectiveTopicConfigs(file, forAll, forOne, own)
+                .forEach((name, each) ->
+                        theirs.put(
+                                name,
+                                List.of(
+                                        String.valueOf(each.value()),
+                                        KafkaConfigSchema.translateConfigSource(each.source())
+                                                .id())));
+        assertThat(ours).isEqualTo(theirs);
+    }
+}

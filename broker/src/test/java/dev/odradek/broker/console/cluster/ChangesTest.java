@@ -1,0 +1,68 @@
+package dev.odradek.broker.console.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ChangesTest {
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final AtomicBoolean changed = new AtomicBoolean();
+    private final Changes changes = new Changes(() -> changed.getAndSet(false), clock);
+
+    private void look() {
+        for (int i = 0; i < Changes.TICKS_PER_LOOK; i++) {
+            changes.tick();
+        }
+    }
+
+    @Test
+    void aWaitEndsWithTheNextChange() {
+        var wait = changes.after(changes.version());
+        look();
+        assertThat(wait).isNotDone();
+
+        changed.set(true);
+        look();
+        assertThat(wait).isCompleted();
+    }
+
+    @Test
+    void whoHasMissedAChangeDoesNotWait() {
+        long seen = changes.version();
+        changed.set(true);
+        assertThat(changes.after(seen)).isCompleted();
+    }
+
+    @Test
+    void aChangeThatAnotherVisitorSawFirstEndsOnlyTheWaitsBeforeIt() {
+        var earlier = changes.after(changes.version());
+        changed.set(true);
+        var later = changes.after(changes.version());
+        look();
+
+        assertThat(earlier).isCompleted();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void waitsAreBoundedInNumberAndTime() {
+        long seen = changes.version();
+        var waits = Stream.generate(() -> changes.after(seen)).limit(Changes.WAITING_MAX).toList();
+        assertThat(changes.after(seen)).isCompleted();
+
+        tasks.runForMs(Changes.WAIT_MS_MAX - 1);
+        look();
+        assertThat(waits).allSatisfy(wait -> assertThat(wait).isNotDone());
+
+        tasks.runForMs(1);
+        look();
+        assertThat(waits).allSatisfy(wait -> assertThat(wait).isCompleted());
+        assertThat(changes.after(seen)).isNotDone();
+    }
+}

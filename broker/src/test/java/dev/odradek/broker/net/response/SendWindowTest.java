@@ -1,0 +1,104 @@
+package dev.odradek.broker.net.response;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.wire.codec.FramePart;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SendWindowTest {
+    private static final int MIB = 1024 * 1024;
+
+    private final ResponseBudget budget = new ResponseBudget(MIB, 2 * MIB);
+    private final List<SendWindow> windows = new ArrayList<>();
+
+    @AfterEach
+    void closingReleasesEverything() {
+        windows.forEach(SendWindow::close);
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(budget.parked().usedBytes()).isZero();
+    }
+
+    @Test
+    void slowConsumersShareHalfOfTheBudgetAndAllProgress() {
+        long total = 0;
+        for (int i = 0; i < 5000; i++) {
+            int batch = fillBatch(window());
+            assertThat(batch).isGreaterThanOrEqualTo(SendWindow.BASE_BYTES);
+            total += batch;
+        }
+
+        assertThat(total).isLessThanOrEqualTo(5000L * SendWindow.BASE_BYTES + MIB / 2);
+    }
+
+    @Test
+    void aConsumerHasFullBatchesBesideSlowOnesWhileItIsFast() {
+        for (int i = 0; i < 100; i++) {
+            fillBatch(window());
+        }
+        SendWindow fast = window();
+        for (int sent = 0; sent < 8 * MIB; ) {
+            sent += fillBatch(fast);
+            fast.onDrained(0);
+        }
+        assertThat(fillBatch(fast)).isEqualTo(SendWindow.BATCH_BYTES_MAX);
+
+        fast.onDrained(TimeUnit.SECONDS.toNanos(1));
+
+        assertThat(fillBatch(fast)).isEqualTo(SendWindow.BASE_BYTES);
+    }
+
+    @Test
+    void equalResponsesAboveTheBudgetShareOneCopyOnTheHeap() {
+        for (int correlationId = 0; correlationId < 20; correlationId++) {
+            ByteBuf encoded = response(correlationId, 7);
+
+            List<FramePart> queued = window().admit(List.of(new FramePart.Bytes(encoded)));
+
+            assertThat(encoded.refCnt()).isZero();
+            assertThat(queued).containsExactly(new FramePart.Bytes(response(correlationId, 7)));
+            Answer.release(queued);
+        }
+        assertThat(budget.parked().usedBytes()).isLessThanOrEqualTo(MIB);
+        assertThat(windows).noneMatch(SendWindow::holdsScarceMemory);
+    }
+
+    @Test
+    void differentResponsesDoNotFillTheHeap() {
+        for (int content = 0; content < 4; content++) {
+            window().admit(List.of(new FramePart.Bytes(response(1, content))));
+        }
+
+        assertThat(windows).allMatch(SendWindow::holdsScarceMemory);
+        assertThatThrownBy(() -> window().admit(List.of(new FramePart.Bytes(response(1, 9)))))
+                .isInstanceOf(OutOfMemoryError.class)
+                .hasMessageContaining("responses that clients have not read");
+    }
+
+    private static ByteBuf response(int correlationId, int content) {
+        return Unpooled.wrappedBuffer(new byte[MIB])
+                .setInt(Integer.BYTES, correlationId)
+                .setInt(MIB / 2, content);
+    }
+
+    private static int fillBatch(SendWindow window) {
+        int total = 0;
+        for (int room = window.room(MIB); room > 0; room = window.room(MIB)) {
+            window.written(room);
+            total += room;
+        }
+        return total;
+    }
+
+    private SendWindow window() {
+        windows.add(new SendWindow(budget));
+        return windows.getLast();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.odradek.broker.net.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.odradek.broker.security.tls.TestAuthority;
+import io.netty.handler.ssl.OpenSslCertificateException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// What BoringSSL is told of certificates that the JDK refuses.
+class ExplainedTrustTest {
+    private static final int SUBJECT_ISSUER_MISMATCH = 29;
+
+    private final TestAuthority authority = new TestAuthority("CN=Authority");
+
+    /// @return null when it is trusted
+    private @Nullable Throwable refusal(TestAuthority.Issued issued) throws Exception {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        trusted.setCertificateEntry("authority", authority.certificate());
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(trusted);
+        var trust = new ExplainedTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+        X509Certificate[] chain = {issued.certificate()};
+        return catchThrowable(() -> trust.checkClientTrusted(chain, "EC"));
+    }
+
+    @Test
+    void aStrangersHasNoKnownIssuer() throws Exception {
+        assertThat(refusal(new TestAuthority("CN=Somebody").issue("CN=Alice")))
+                .isInstanceOfSatisfying(
+                        OpenSslCertificateException.class,
+                        refusal ->
+                                assertThat(refusal.errorCode()).isEqualTo(SUBJECT_ISSUER_MISMATCH));
+    }
+
+    @Test
+    void anExpiredOneKeepsItsOwnReason() throws Exception {
+        Instant now = Instant.now();
+        assertThat(
+                        refusal(
+                                authority.issue(
+                                        "CN=Alice",
+                                        now.minus(2, ChronoUnit.DAYS),
+                                        now.minus(1, ChronoUnit.DAYS),
+                                        "localhost")))
+                .isInstanceOf(CertificateException.class)
+                .isNotInstanceOf(OpenSslCertificateException.class);
+    }
+
+    @Test
+    void aTrustedOneIsAccepted() throws Exception {
+        assertThat(refusal(authority.issue("CN=Alice"))).isNull();
+    }
+}

@@ -1,0 +1,159 @@
+package dev.odradek.broker.net.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.security.tls.TestAuthority;
+import java.security.KeyStore;
+import java.security.Provider;
+import java.security.Security;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.ManagerFactoryParameters;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactorySpi;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A session is resumed only while a full handshake would accept its certificate.
+@ParameterizedClass
+@CsvSource({"TLSv1.2, false", "TLSv1.3, false", "TLSv1.3, true"})
+class TlsResumptionTest {
+    private final TestAuthority authority = new TestAuthority("CN=Authority");
+    private final Map<String, String> settings =
+            TlsTestServer.settings(authority.issue("CN=node"), authority.pem(), "required");
+    private final TlsTestClient alice;
+
+    TlsResumptionTest(String protocol, boolean forBoringSsl) throws Exception {
+        String[] schemes = forBoringSsl ? TlsParity.BORING_SSL_SCHEMES.split(",") : null;
+        alice =
+                new TlsTestClient(
+                        authority.issue("CN=alice"),
+                        TlsParity.protocol(protocol)
+                                .andThen(each -> each.setSignatureSchemes(schemes)));
+    }
+
+    private static final class ShiftedClock implements Clock {
+        volatile Duration shift = Duration.ZERO;
+
+        @Override
+        public long wallMs() {
+            return Clock.system().wallMs() + shift.toMillis();
+        }
+
+        @Override
+        public long nanoTime() {
+            return Clock.system().nanoTime();
+        }
+    }
+
+    private void assertResumes(TlsTestServer server) throws Exception {
+        assertThat(alice.isServed(server.port())).isTrue();
+        assertThat(alice.isServed(server.port())).isTrue();
+        assertThat(alice.fullHandshakes()).isEqualTo(1);
+    }
+
+    @Test
+    void validatesTheCertificateAgainOnceItHasExpired() throws Exception {
+        var clock = new ShiftedClock();
+        try (var server = new TlsTestServer(settings, clock)) {
+            assertResumes(server);
+
+            clock.shift = Duration.ofDays(3);
+
+            // The trust manager goes by the system's clock, and accepts it.
+            assertThat(alice.isServed(server.port())).isTrue();
+            assertThat(alice.fullHandshakes()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void rejectsTheClientOnceItsIssuerIsRemoved() throws Exception {
+        try (var server = new TlsTestServer(settings)) {
+            assertResumes(server);
+
+            server.set("ssl.truststore.certificates", new TestAuthority("CN=Other").pem());
+
+            assertThat(alice.isServed(server.port())).isFalse();
+        }
+    }
+
+    @Test
+    void rejectsAnAnonymousSessionOnceCertificatesAreRequired() throws Exception {
+        settings.put("ssl.client.auth", "none");
+        settings.put("ssl.truststore.certificates", new TestAuthority("CN=Other").pem());
+        try (var server = new TlsTestServer(settings)) {
+            assertResumes(server);
+
+            server.set("listener.name.ssl.ssl.client.auth", "required");
+
+            assertThat(alice.isServed(server.port())).isFalse();
+        }
+    }
+
+    @Test
+    void consultsACustomTrustManagerForEveryConnection() throws Exception {
+        var isRevoked = new AtomicBoolean();
+        var trust =
+                new ForwardingTrust(TlsTestClient.trusting(List.of(authority.certificate()))) {
+                    @Override
+                    void check(X509Certificate[] chain, Validation validation)
+                            throws CertificateException {
+                        validation.run();
+                        if (isRevoked.get()) {
+                            throw new CertificateException("revoked");
+                        }
+                    }
+                };
+        var provider = new TrustProvider(trust);
+        Security.addProvider(provider);
+        settings.put("ssl.trustmanager.algorithm", provider.getName());
+        try (var server = new TlsTestServer(settings)) {
+            assertThat(alice.isServed(server.port())).isTrue();
+
+            isRevoked.set(true);
+
+            assertThat(alice.isServed(server.port())).isFalse();
+        } finally {
+            Security.removeProvider(provider.getName());
+        }
+    }
+
+    /// Provides one trust manager, under its own name as the algorithm.
+    private static final class TrustProvider extends Provider {
+        TrustProvider(TrustManager trust) {
+            super("Revoking", "1", "for tests");
+            putService(
+                    new Service(this, "TrustManagerFactory", getName(), "", null, null) {
+                        @Override
+                        public Object newInstance(Object parameter) {
+                            return new Factory(trust);
+                        }
+                    });
+        }
+    }
+
+    private static final class Factory extends TrustManagerFactorySpi {
+        private final TrustManager trust;
+
+        Factory(TrustManager trust) {
+            this.trust = trust;
+        }
+
+        @Override
+        protected void engineInit(KeyStore store) {}
+
+        @Override
+        protected void engineInit(ManagerFactoryParameters parameters) {}
+
+        @Override
+        protected TrustManager[] engineGetTrustManagers() {
+            return new TrustManager[] {trust};
+        }
+    }
+}

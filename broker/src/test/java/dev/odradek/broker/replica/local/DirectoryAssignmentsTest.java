@@ -1,0 +1,73 @@
+package dev.odradek.broker.replica.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.metadata.DirectoryId;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.AssignReplicasToDirsRequest;
+import dev.odradek.wire.message.AssignReplicasToDirsResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class DirectoryAssignmentsTest {
+    private static final Uuid TOPIC = new Uuid(1, 1);
+    private static final Uuid NEW = new Uuid(2, 2);
+
+    private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
+    private final List<Uuid> told = new ArrayList<>();
+    private final Queue<Consumer<AssignReplicasToDirsResponse>> unanswered = new ArrayDeque<>();
+    private long epoch = 7;
+    private final DirectoryAssignments assignments =
+            new DirectoryAssignments(1, tasks.queue("lifecycle", 100), this::ask, () -> epoch);
+
+    private void ask(
+            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
+        request.directories().forEach(directory -> told.add(directory.id()));
+        unanswered.add(answer);
+    }
+
+    private void answer(ErrorCode error) {
+        unanswered.remove().accept(new AssignReplicasToDirsResponse().errorCode(error.code()));
+        tasks.runForMs(1_000);
+    }
+
+    /// As a move of a log out of a directory that is found full meanwhile.
+    @Test
+    void whoWaitsHearsOfItThoughSomethingElseIsSaidOfTheReplicaMeanwhile() {
+        List<String> done = new ArrayList<>();
+        assignments.assign(TOPIC, 0, NEW, () -> done.add("move"));
+        tasks.runDue();
+        assignments.assign(TOPIC, 0, DirectoryId.LOST, () -> done.add("review"));
+        tasks.runDue();
+
+        answer(ErrorCode.NONE);
+        assertThat(done).isEmpty();
+        answer(ErrorCode.NOT_CONTROLLER);
+        assertThat(done).isEmpty();
+        answer(ErrorCode.NONE);
+
+        assertThat(told).containsExactly(NEW, DirectoryId.LOST, DirectoryId.LOST);
+        assertThat(done).containsExactly("move", "review");
+        assertThat(unanswered).isEmpty();
+    }
+
+    @Test
+    void nothingIsSaidBeforeTheBrokerIsRegistered() {
+        epoch = -1;
+        assignments.assign(TOPIC, 0, NEW, () -> {});
+        tasks.runForMs(1_000);
+        assertThat(told).isEmpty();
+
+        epoch = 7;
+        tasks.runForMs(1_000);
+        assertThat(told).containsExactly(NEW);
+    }
+}

@@ -1,0 +1,394 @@
+package dev.odradek.broker.replica.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.broker.partition.Leadership;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.Replicator;
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.partition.TopicMeters;
+import dev.odradek.broker.partition.Traffic;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.ReplicaConfig;
+import dev.odradek.log.checkpoint.MetaProperties;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.log.retain.RetentionConfig;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.metadata.MetadataVersion;
+import dev.odradek.metadata.Provenance;
+import dev.odradek.raft.record.VersionedRecord;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.AssignReplicasToDirsRequest;
+import dev.odradek.wire.message.AssignReplicasToDirsResponse;
+import dev.odradek.wire.metadata.FeatureLevelRecord;
+import dev.odradek.wire.metadata.PartitionRecord;
+import dev.odradek.wire.metadata.RegisterBrokerRecord;
+import dev.odradek.wire.metadata.RemoveTopicRecord;
+import dev.odradek.wire.metadata.TopicRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SuppressWarnings(
+        "NullAway") // JUnit sets the fields, and a missing partition fails the test anyway
+class ReplicaApplierTest {
+    private static final int BROKER = 1;
+    private static final long EPOCH = 7;
+    private static final Uuid FIRST = new Uuid(1, 1);
+    private static final Uuid SECOND = new Uuid(2, 2);
+    private static final Uuid DIRECTORY = new Uuid(31, 1);
+
+    @TempDir Path path;
+    private TestLogs logs;
+    private final Partitions partitions = new Partitions();
+    private LogConfig config = LogConfig.defaults();
+    private String topicWithABug = "none";
+    private ReplicaApplier applier;
+    private ClusterImage image = ClusterImage.EMPTY;
+    private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
+    private final List<AssignReplicasToDirsRequest> assigned = new ArrayList<>();
+
+    @BeforeEach
+    void open() throws IOException {
+        MetaProperties.of("cluster", BROKER, DIRECTORY).write(new RealDisk(), path);
+        logs = new TestLogs(path);
+        applier =
+                new ReplicaApplier(
+                        ReplicaContext.alone(BROKER, logs.clock()),
+                        Replicator.NONE,
+                        logs.logs,
+                        partitions,
+                        (_, topic) -> {
+                            if (topic.equals(topicWithABug)) {
+                                throw new IllegalStateException("a bug");
+                            }
+                            return config;
+                        },
+                        new DirectoryAssignments(
+                                BROKER,
+                                tasks.queue("broker-lifecycle", 100),
+                                (request, response) -> {
+                                    assigned.add(request);
+                                    response.accept(new AssignReplicasToDirsResponse());
+                                },
+                                () -> 1),
+                        () -> EPOCH);
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+    }
+
+    private void apply(Message... records) {
+        var delta = new ImageDelta(image);
+        for (Message record : records) {
+            delta.replay(new VersionedRecord(record, record.highestVersion()));
+        }
+        image = delta.apply(Provenance.NONE);
+        applier.onImage(delta, image);
+    }
+
+    private static Message topic(String name, Uuid id) {
+        return new TopicRecord().name(name).topicId(id);
+    }
+
+    private static Message partition(Uuid id, int index, int leader, int leaderEpoch) {
+        return new PartitionRecord()
+                .topicId(id)
+                .partitionId(index)
+                .leader(leader)
+                .leaderEpoch(leaderEpoch)
+                .partitionEpoch(leaderEpoch)
+                .replicas(List.of(BROKER))
+                .isr(List.of(BROKER));
+    }
+
+    private Partition hosted(String topic, int index) {
+        return partitions.get(new TopicPartition(topic, index));
+    }
+
+    @Test
+    void reportsDirectoriesWhenTheMetadataVersionStartsToRecordThem() {
+        apply(level(MetadataVersion.V3_6_IV2), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+        tasks.runDue();
+        assigned.clear();
+
+        apply(level(MetadataVersion.V3_7_IV2));
+        apply(level(MetadataVersion.V3_9_IV0));
+        tasks.runDue();
+
+        assertThat(assigned).hasSize(1);
+        var directory = assigned.getFirst().directories().getFirst();
+        assertThat(directory.id()).isEqualTo(DIRECTORY);
+        assertThat(directory.topics().getFirst().topicId()).isEqualTo(FIRST);
+    }
+
+    /// The controller may have been told meanwhile that the replica is lost. It elects the replica
+    /// only on the second report.
+    @Test
+    void reportsTheDirectoryOfALateLogTwiceEvenIfTheImageHasIt() {
+        createLate();
+        tasks.runDue();
+        assertThat(assigned).isEmpty();
+
+        assertThat(applier.makeMissing(image)).hasSize(1);
+        tasks.runDue();
+
+        assertThat(assigned)
+                .extracting(request -> request.directories().getFirst().id())
+                .containsExactly(DIRECTORY, DIRECTORY);
+    }
+
+    @Test
+    void aLateLogIsNotAStrayOfAnEarlierImage() {
+        ClusterImage first = image;
+        createLate();
+
+        applier.setStraysAside(first);
+
+        assertThat(path.resolve("a-0")).isDirectory();
+    }
+
+    /// Applies a new partition while the creation of its log is pending.
+    private void createLate() {
+        var id = new TopicPartition("a", 0);
+        var record = (PartitionRecord) partition(FIRST, 0, BROKER, 0);
+        var disk = new CompletableFuture<Boolean>();
+        var created = new CompletableFuture<Boolean>();
+        try {
+            logs.logs
+                    .changes()
+                    .run(
+                            id,
+                            () -> {
+                                disk.join();
+                                logs.logs.create(id, FIRST, config);
+                            });
+            apply(topic("a", FIRST), record.directories(List.of(DIRECTORY)));
+        } finally {
+            disk.complete(true);
+        }
+        // Runs after the creation has ended, on the same worker.
+        logs.logs.changes().run(new TopicPartition("b", 0), () -> created.complete(true));
+        assertThat(created).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(hosted("a", 0)).isNull();
+    }
+
+    private static Message level(MetadataVersion version) {
+        return new FeatureLevelRecord()
+                .name(MetadataVersion.FEATURE_NAME)
+                .featureLevel(version.level());
+    }
+
+    @Test
+    void aNewPartitionGetsALogAndIsLed() {
+        apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+
+        assertThat(hosted("a", 0).topicId()).isEqualTo(FIRST);
+        assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Leading.class);
+        assertThat(path.resolve("a-0")).isDirectory();
+    }
+
+    @Test
+    void theTrafficOfATopicIsToldAsLongAsItsPartitionsAreHere() {
+        apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0), partition(FIRST, 1, BROKER, 0));
+        TopicMeters meters = hosted("a", 0).meters();
+        meters.taken(1, 1, 0);
+        meters.markNow(Traffic.BYTES_OUT, 1);
+
+        apply(partition(FIRST, 0, BROKER + 1, 1));
+        assertThat(meters.find(Traffic.BYTES_IN)).as("partition 1 is led here").isNotNull();
+        apply(partition(FIRST, 1, BROKER + 1, 1));
+        assertThat(meters.find(Traffic.BYTES_IN)).isNull();
+        assertThat(meters.find(Traffic.BYTES_OUT)).isNotNull();
+
+        apply(new RemoveTopicRecord().topicId(FIRST));
+        assertThat(meters.broker().topics()).isEmpty();
+    }
+
+    /// Found by a simulated cluster: a broker that came back led once more by the metadata of its
+    /// earlier life, and forgot the epochs that its log had seen since.
+    @Test
+    void nothingIsLedByMetadataOfAnEarlierLife() {
+        apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+
+        assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Following.class);
+
+        apply(broker(EPOCH), partition(FIRST, 0, BROKER, 1));
+
+        assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Leading.class);
+    }
+
+    /// The controller may take this replica for the one that has everything: an empty log must not
+    /// lead, or the others would cut theirs to match it.
+    @Test
+    void aLogWhoseDirectoryIsGoneIsMadeAnewOnceAnotherReplicaLeads() {
+        apply(broker(EPOCH), topic("a", FIRST), replicated(-1, 0));
+        assertThat(hosted("a", 0)).isNull();
+        assertThat(path.resolve("a-0")).doesNotExist();
+
+        apply(replicated(2, 1));
+
+        assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Following.class);
+    }
+
+    /// Nobody else has anything left, and the operator said that records may be lost.
+    @Test
+    void aLogWhoseDirectoryIsGoneIsMadeAnewWhereRecordsMayBeLostAndNobodyElseHasOne() {
+        var withANewDisk =
+                new RegisterBrokerRecord()
+                        .brokerId(2)
+                        .fenced(false)
+                        .logDirs(List.of(new Uuid(700, 700)));
+        apply(broker(EPOCH), withANewDisk, topic("a", FIRST), replicated(-1, 0));
+        assertThat(applier.makeMissing(image)).isEmpty();
+
+        config = config.with(new ReplicaConfig(1, true));
+
+        assertThat(applier.makeMissing(image)).containsExactly(new TopicPartition("a", 0));
+        assertThat(hosted("a", 0)).isNotNull();
+    }
+
+    /// On this broker and on another, in a directory that this one does not have.
+    private static Message replicated(int leader, int leaderEpoch) {
+        return new PartitionRecord()
+                .topicId(FIRST)
+                .partitionId(0)
+                .leader(leader)
+                .leaderEpoch(leaderEpoch)
+                .partitionEpoch(leaderEpoch)
+                .replicas(List.of(BROKER, 2))
+                .directories(List.of(new Uuid(500, 500), new Uuid(600, 600)))
+                .isr(List.of(BROKER));
+    }
+
+    private static Message broker(long epoch) {
+        return new RegisterBrokerRecord().brokerId(BROKER).brokerEpoch(epoch);
+    }
+
+    @Test
+    void whoWaitsIsToldWhenTheTopicIsDeletedOrTheLeadershipIsGone() {
+        apply(
+                topic("a", FIRST),
+                partition(FIRST, 0, BROKER, 0),
+                topic("b", SECOND),
+                partition(SECOND, 0, BROKER, 0));
+        List<ErrorCode> told = new ArrayList<>();
+        hosted("a", 0).whenCommitted(5, told::add);
+        hosted("b", 0).whenCommitted(5, told::add);
+
+        apply(new RemoveTopicRecord().topicId(FIRST), partition(SECOND, 0, -1, 1));
+
+        assertThat(told)
+                .containsExactly(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(hosted("a", 0)).isNull();
+        assertThat(logs.logs.get(new TopicPartition("a", 0))).isNull();
+        assertThat(hosted("b", 0).leadership()).isInstanceOf(Leadership.Following.class);
+    }
+
+    @Test
+    void aTopicMadeAnewDoesNotGetTheOldOnesRecords() throws IOException {
+        logs.logs
+                .create(new TopicPartition("a", 0), FIRST, config)
+                .appendAsLeader(TestLogs.batch("old"), 0, AppendOrigin.CLIENT);
+
+        apply(topic("a", SECOND), partition(SECOND, 0, BROKER, 0));
+
+        assertThat(hosted("a", 0).topicId()).isEqualTo(SECOND);
+        assertThat(hosted("a", 0).log().logEndOffset()).isZero();
+        // Nobody asked to delete the old ones.
+        try (var files = Files.list(path)) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .anyMatch(name -> name.endsWith("-stray"));
+        }
+    }
+
+    @Test
+    void aPartitionWhoseLogCannotBeMadeIsNotHostedAndTheOthersAre() throws IOException {
+        Files.createFile(path.resolve("a-0"));
+
+        apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0), partition(FIRST, 1, BROKER, 0));
+
+        assertThat(hosted("a", 0)).isNull();
+        assertThat(hosted("a", 1)).isNotNull();
+    }
+
+    @Test
+    void aBugConcernsItsPartitionAlone() {
+        topicWithABug = "a";
+
+        apply(
+                topic("a", FIRST),
+                partition(FIRST, 0, BROKER, 0),
+                topic("b", SECOND),
+                partition(SECOND, 0, BROKER, 0));
+
+        assertThat(hosted("a", 0)).isNull();
+        assertThat(hosted("b", 0)).isNotNull();
+    }
+
+    @Test
+    void logsOfNoTopicAreSetAsideAndThoseThatCouldNotBeServedAreNot() {
+        logs.logs.create(new TopicPartition("gone", 0), SECOND, config);
+        logs.logs.create(new TopicPartition("a", 0), FIRST, config);
+        topicWithABug = "a";
+        apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+
+        applier.setStraysAside(image);
+
+        assertThat(logs.logs.get(new TopicPartition("gone", 0))).isNull();
+        assertThat(logs.logs.get(new TopicPartition("a", 0))).isNotNull();
+        assertThat(path.resolve("a-0")).isDirectory();
+    }
+
+    @Test
+    void settingsReachTheLogsOfTheTopicsThatWereNamed() {
+        apply(
+                topic("a", FIRST),
+                partition(FIRST, 0, BROKER, 0),
+                topic("b", SECOND),
+                partition(SECOND, 0, BROKER, 0));
+        config = config.with(new RetentionConfig(true, 7, -1, 60_000));
+
+        applier.reconfigure(image, Set.of("a"));
+
+        assertThat(hosted("a", 0).log().config().retention().retentionMs()).isEqualTo(7);
+        assertThat(hosted("b", 0).log().config().retention().retentionMs()).isNotEqualTo(7);
+    }
+
+    /// Its settings are deleted with it, and one of them says how long its files wait.
+    @Test
+    void theLogsOfADeletedTopicKeepTheirSettings() {
+        config = config.with(RetentionConfig.DEFAULTS.withFileDeleteDelayMs(7));
+        apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
+        var deleted = hosted("a", 0).log();
+        config = LogConfig.defaults();
+        var delta = new ImageDelta(image);
+        delta.replay(VersionedRecord.of(new RemoveTopicRecord().topicId(FIRST), 0));
+
+        applier.reconfigure(delta.apply(Provenance.NONE), Set.of("a"));
+
+        assertThat(deleted.config().retention().fileDeleteDelayMs()).isEqualTo(7);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.odradek.broker.request.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import io.netty.buffer.ByteBuf;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How an append ends that waits for its log directory. The test plays the write lane.
+@SuppressWarnings("NullAway.Init") // open() sets them
+class PartitionAppendTest {
+    private static final int TIMEOUT_MS = 5000;
+
+    private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
+    private final TaskQueue loop = tasks.queue("loop", 100);
+    private final List<ErrorCode> endings = new ArrayList<>();
+    private int writes;
+    private boolean isBuggy;
+    private TestLogs logs;
+    private Partition partition;
+
+    @BeforeEach
+    void open(@TempDir Path path) {
+        logs = new TestLogs(path);
+        partition = logs.led(0);
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+    }
+
+    private PartitionAppend delayedAppend(int timeoutMs) {
+        var append =
+                new PartitionAppend(loop, partition, null, timeoutMs) {
+                    @Override
+                    BatchAppender.Result append(Partition target, @Nullable ByteBuf batch) {
+                        if (isBuggy) {
+                            throw new IllegalStateException("planted");
+                        }
+                        writes++;
+                        return new BatchAppender.Appended(0, 0, -1, 0);
+                    }
+
+                    @Override
+                    void onDelayed() {}
+
+                    @Override
+                    void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
+                        endings.add(
+                                outcome instanceof BatchAppender.Refused refused
+                                        ? refused.error()
+                                        : ErrorCode.NONE);
+                    }
+                };
+        append.delayed();
+        return append;
+    }
+
+    @Test
+    void anAppendThatHasTimedOutIsNotWrittenLater() {
+        PartitionAppend append = delayedAppend(TIMEOUT_MS);
+        tasks.runForMs(TIMEOUT_MS);
+
+        append.run();
+        append.complete();
+
+        assertThat(endings).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(writes).isZero();
+    }
+
+    @Test
+    void anAppendWithoutATimeOutWaitsForTheDisk() {
+        PartitionAppend append = delayedAppend(PartitionAppend.NO_TIMEOUT);
+        tasks.runForMs(3_600_000);
+
+        append.run();
+        append.complete();
+
+        assertThat(endings).containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    void aBlockedWriteIsNotAcknowledgedAfterTheLeadershipHasEnded() {
+        PartitionAppend append = delayedAppend(TIMEOUT_MS);
+        append.run();
+
+        partition.close(ErrorCode.KAFKA_STORAGE_ERROR);
+        tasks.runDue();
+        append.complete();
+        tasks.runForMs(TIMEOUT_MS);
+
+        assertThat(endings).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void aRejectedOrFailedAppendEndsWithARetriableError() {
+        delayedAppend(TIMEOUT_MS).reject();
+        isBuggy = true;
+        PartitionAppend failing = delayedAppend(TIMEOUT_MS);
+        failing.run();
+        failing.complete();
+
+        assertThat(endings)
+                .containsExactly(ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.REQUEST_TIMED_OUT);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.odradek.broker.request.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.request.produce.RefusedBatches.Arrival;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.record.BatchLayout;
+import io.netty.buffer.Unpooled;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SuppressWarnings("NullAway.Init") // set before each test
+class RefusedBatchesTest {
+    private static final ErrorCode WHY = ErrorCode.NOT_ENOUGH_REPLICAS;
+
+    private final RefusedBatches refused = new RefusedBatches();
+    private TestLogs logs;
+    private Partition partition;
+
+    private static Arrival arrival(int epoch, int sequence) {
+        var header =
+                Unpooled.buffer()
+                        .writeZero(BatchLayout.HEADER_BYTES)
+                        .setByte(BatchLayout.MAGIC_AT, BatchLayout.MAGIC)
+                        .setLong(BatchLayout.PRODUCER_ID_AT, 7)
+                        .setShort(BatchLayout.PRODUCER_EPOCH_AT, epoch)
+                        .setInt(BatchLayout.BASE_SEQUENCE_AT, sequence);
+        return Objects.requireNonNull(RefusedBatches.arrival("topic", 0, header));
+    }
+
+    private ErrorCode refusalBefore(Arrival arrival) {
+        return refused.refusalBefore(arrival, partition.log());
+    }
+
+    @BeforeEach
+    void open(@TempDir Path path) {
+        logs = new TestLogs(path);
+        partition = logs.led(0);
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+    }
+
+    @Test
+    void onlyWhatIsBehindWaits() {
+        refused.add(arrival(0, 5), WHY);
+
+        assertThat(refusalBefore(arrival(0, 6))).isEqualTo(WHY);
+        assertThat(refusalBefore(arrival(0, 4))).isEqualTo(ErrorCode.NONE);
+        assertThat(refusalBefore(arrival(0, 6))).isEqualTo(WHY);
+        assertThat(refusalBefore(arrival(0, 5))).isEqualTo(ErrorCode.NONE);
+        assertThat(refusalBefore(arrival(0, 6))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void sequencesWrap() {
+        refused.add(arrival(0, Integer.MAX_VALUE), WHY);
+
+        assertThat(refusalBefore(arrival(0, 0))).isEqualTo(WHY);
+    }
+
+    @Test
+    void aBatchThatWasGivenUpHoldsNobodyUp() {
+        refused.add(arrival(0, 0), WHY);
+        assertThat(refusalBefore(arrival(1, 3))).isEqualTo(ErrorCode.NONE);
+
+        refused.add(arrival(1, 0), WHY);
+        for (int i = 0; i < RefusedBatches.BEHIND_MAX; i++) {
+            assertThat(refusalBefore(arrival(1, 3))).isEqualTo(WHY);
+        }
+        assertThat(refusalBefore(arrival(1, 3))).isEqualTo(ErrorCode.NONE);
+    }
+
+    /// They went to another leader, and the partition is led here again.
+    @Test
+    void whoseBatchesAreInTheLogAlreadyNeedNotWait() {
+        refused.add(arrival(0, 0), WHY);
+        partition.append(TestLogs.batch(7, 0, "a"), AppendOrigin.CLIENT, true);
+
+        assertThat(refusalBefore(arrival(0, 1))).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void theFirstOfSeveralIsWaitedFor() {
+        refused.add(arrival(0, 0), WHY);
+        refused.add(arrival(0, 1), WHY);
+
+        assertThat(refusalBefore(arrival(0, 1))).isEqualTo(WHY);
+    }
+
+    @Test
+    void whoIsNotIdempotentHasNoOrderToKeep() {
+        var records = Unpooled.buffer().writeZero(BatchLayout.HEADER_BYTES);
+        records.setByte(BatchLayout.MAGIC_AT, BatchLayout.MAGIC);
+        records.setLong(BatchLayout.PRODUCER_ID_AT, BatchLayout.NO_PRODUCER_ID);
+
+        assertThat(RefusedBatches.arrival("topic", 0, records)).isNull();
+        assertThat(RefusedBatches.arrival("topic", 0, null)).isNull();
+    }
+}

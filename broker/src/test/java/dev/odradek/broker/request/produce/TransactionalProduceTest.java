@@ -1,0 +1,302 @@
+package dev.odradek.broker.request.produce;
+
+import static dev.odradek.broker.partition.TestLogs.BROKER;
+import static dev.odradek.broker.partition.TestLogs.TOPIC;
+import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.TestConnection;
+import dev.odradek.broker.metadata.TestCluster;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.replica.local.HostedPartitions;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.request.ScriptedCoordinator;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.BufferedRecords;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
+import dev.odradek.wire.record.ControlRecords;
+import dev.odradek.wire.record.EndTxnMarker;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Transactional records on their way into a real log, past a coordinator that the test plays.
+@SuppressWarnings("NullAway.Init") // open() sets them
+class TransactionalProduceTest {
+    private static final long PRODUCER = 7;
+    private static final int V1 = 9;
+    private static final int V2 = 12;
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(3));
+    private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
+    private final TestCluster cluster =
+            new TestCluster()
+                    .broker(BROKER, "PLAINTEXT")
+                    .topic(TOPIC, TOPIC_ID)
+                    .partition(TOPIC_ID, 0, BROKER, List.of(BROKER))
+                    .partition(TOPIC_ID, 1, BROKER, List.of(BROKER));
+    private final ScriptedCoordinator coordinator = new ScriptedCoordinator();
+    private final Partitions partitions = new Partitions();
+    private TestLogs logs;
+    private Partition led;
+    private ProduceHandler produce;
+
+    @BeforeEach
+    void open(@TempDir Path path) {
+        logs = new TestLogs(path);
+        logs.producers.change(86_400_000, true);
+        led = logs.led(0);
+        partitions.add(led);
+        partitions.add(logs.led(1));
+        produce = handler(Map.of());
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+    }
+
+    private ProduceHandler handler(Map<String, String> settings) {
+        var lookup = new HostedPartitions(BROKER, cluster.view(), partitions);
+        return new ProduceHandler(
+                lookup,
+                new BatchAppender(logs.clock(), UnpooledByteBufAllocator.DEFAULT, () -> true),
+                new CurrentLeaders(cluster.view(), lookup),
+                coordinator.verifier(cluster, tasks, clock, settings));
+    }
+
+    private static ByteBuf batch(long producerId, int epoch, int sequence) {
+        ByteBuf target = Unpooled.buffer();
+        try (var builder =
+                new RecordBatchBuilder(target, Codec.NONE)
+                        .producer(producerId, (short) epoch, sequence)
+                        .transactional(true)) {
+            builder.append(1_000, null, new byte[] {1});
+            builder.finish();
+        }
+        return target;
+    }
+
+    private static ProduceRequest request(ByteBuf... batches) {
+        var topic = new ProduceRequest.TopicProduceData().name(TOPIC);
+        for (int i = 0; i < batches.length; i++) {
+            topic.partitionData()
+                    .add(
+                            new ProduceRequest.PartitionProduceData()
+                                    .index(i)
+                                    .records(new BufferedRecords(batches[i])));
+        }
+        var request =
+                new ProduceRequest().acks((short) -1).timeoutMs(1_000).transactionalId("payments");
+        request.topicData().add(topic);
+        return request;
+    }
+
+    private CaughtReply<ProduceResponse> send(int version, int epoch, int sequence) {
+        return connection.start(produce, version, request(batch(PRODUCER, epoch, sequence)));
+    }
+
+    private void answer(ErrorCode error) {
+        coordinator.answer(error);
+        tasks.runDue();
+    }
+
+    private static PartitionProduceResponse only(CaughtReply<ProduceResponse> reply) {
+        return reply.get().responses().getFirst().partitionResponses().getFirst();
+    }
+
+    private static ErrorCode error(CaughtReply<ProduceResponse> reply) {
+        return ErrorCode.of(only(reply).errorCode());
+    }
+
+    @Test
+    void theFirstWriteOfATransactionIsVerifiedAndLaterOnesAreNot() {
+        var first = send(V1, 0, 0);
+        assertThat(first.end()).isEqualTo("waits");
+        assertThat(led.log().logEndOffset()).isZero();
+
+        var question = coordinator.answer(ErrorCode.NONE);
+        tasks.runDue();
+
+        assertThat(question.verifyOnly()).isTrue();
+        assertThat(question.transactionalId()).isEqualTo("payments");
+        assertThat(question.topics().getFirst().partitions()).containsExactly(0);
+        assertThat(error(first)).isEqualTo(ErrorCode.NONE);
+        assertThat(error(send(V1, 0, 1))).isEqualTo(ErrorCode.NONE);
+        assertThat(coordinator.count()).isEqualTo(1);
+        assertThat(led.log().lastStableOffset()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9, TRANSACTION_ABORTABLE, INVALID_TXN_STATE",
+        "11, TRANSACTION_ABORTABLE, TRANSACTION_ABORTABLE",
+        "12, TRANSACTION_ABORTABLE, TRANSACTION_ABORTABLE",
+        "9, INVALID_TXN_STATE, INVALID_TXN_STATE",
+        "9, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH",
+        "9, INVALID_PRODUCER_ID_MAPPING, INVALID_PRODUCER_ID_MAPPING",
+        "9, COORDINATOR_LOAD_IN_PROGRESS, NOT_ENOUGH_REPLICAS",
+        "9, COORDINATOR_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS",
+        "12, NOT_COORDINATOR, NOT_ENOUGH_REPLICAS",
+        "12, UNKNOWN_SERVER_ERROR, NOT_ENOUGH_REPLICAS",
+        "9, CONCURRENT_TRANSACTIONS, NOT_ENOUGH_REPLICAS"
+    })
+    void whatTheCoordinatorRefusesIsNotWritten(int version, ErrorCode said, ErrorCode told) {
+        var reply = send(version, 0, 0);
+
+        answer(said);
+
+        assertThat(error(reply)).isEqualTo(told);
+        assertThat(led.log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void withTheNewerProtocolThePartitionIsAdded() {
+        var reply = send(V2, 0, 0);
+
+        assertThat(coordinator.answer(ErrorCode.NONE).verifyOnly()).isFalse();
+        tasks.runDue();
+
+        assertThat(error(reply)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aTransactionBehindOneThatIsAboutToEndWaitsHereForAWhile() {
+        var patient = send(V2, 0, 0);
+        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+        assertThat(patient.end()).isEqualTo("waits");
+        tasks.runForMs(1);
+        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+        tasks.runForMs(2);
+        answer(ErrorCode.NONE);
+        assertThat(error(patient)).isEqualTo(ErrorCode.NONE);
+
+        var late = send(V2, 1, 0);
+        for (int i = 0; i < 5; i++) {
+            answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+            tasks.runForMs(20);
+        }
+        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+        assertThat(error(late)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+    }
+
+    /// KAFKA-14920: else the first batch would be out of sequence for ever.
+    @Test
+    void whatComesBehindAVerificationKeepsItsPlace() {
+        var first = send(V1, 0, 0);
+        assertThat(first.isFrameReleased()).as("the next request may start").isFalse();
+
+        answer(ErrorCode.NONE);
+        assertThat(first.isFrameReleased()).isTrue();
+        var second = send(V1, 0, 1);
+        var third = send(V1, 0, 2);
+
+        assertThat(List.of(first, second, third))
+                .extracting(reply -> only(reply).baseOffset())
+                .containsExactly(0L, 1L, 2L);
+    }
+
+    /// KAFKA-14920
+    @Test
+    void whatComesBehindARefusedBatchIsNotTakenForTheFirst() {
+        var first = send(V1, 0, 0);
+        var second = send(V1, 0, 1);
+        answer(ErrorCode.NOT_COORDINATOR);
+        assertThat(error(first)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        answer(ErrorCode.NONE);
+        assertThat(error(second)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+        var again = send(V1, 0, 0);
+        answer(ErrorCode.NONE);
+
+        assertThat(error(again)).isEqualTo(ErrorCode.NONE);
+        assertThat(error(send(V1, 0, 1))).isEqualTo(ErrorCode.NONE);
+    }
+
+    /// KAFKA-14402: the batch would open a transaction that nobody ends.
+    @Test
+    void aTransactionThatEndsDuringTheQuestionTakesNothingMore() {
+        var late = send(V1, 0, 0);
+        var abort = new EndTxnMarker(false, 1);
+        led.append(
+                ControlRecords.markerBatch(PRODUCER, (short) 0, 1_000, abort),
+                AppendOrigin.COORDINATOR,
+                true);
+
+        answer(ErrorCode.NONE);
+
+        assertThat(error(late)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(led.log().lastStableOffset()).isEqualTo(led.log().logEndOffset());
+    }
+
+    @Test
+    void aProducerThatWasReplacedIsRefusedWithoutAQuestion() {
+        send(V1, 3, 0);
+        answer(ErrorCode.NONE);
+
+        assertThat(error(send(V1, 2, 0))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
+        assertThat(coordinator.count()).isEqualTo(1);
+    }
+
+    @Test
+    void allPartitionsOfARequestAreOneQuestion() {
+        var reply =
+                connection.start(
+                        produce, V2, request(batch(PRODUCER, 0, 0), batch(PRODUCER, 0, 0)));
+
+        var question = coordinator.answer(ErrorCode.NONE);
+        tasks.runDue();
+
+        assertThat(question.topics().getFirst().partitions()).containsExactly(0, 1);
+        assertThat(reply.get().responses().getFirst().partitionResponses())
+                .allMatch(partition -> partition.errorCode() == 0);
+    }
+
+    @Test
+    void verificationCanBeSwitchedOffForClientsThatAddPartitionsThemselves() {
+        logs.producers.change(86_400_000, false);
+        produce = handler(Map.of("transaction.partition.verification.enable", "false"));
+
+        assertThat(error(send(V1, 0, 0))).isEqualTo(ErrorCode.NONE);
+        assertThat(coordinator.count()).isZero();
+
+        var added = send(V2, 1, 0);
+        answer(ErrorCode.NONE);
+        assertThat(error(added)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void recordsOfATransactionNeedItsIdAndOneProducer() {
+        ProduceRequest nameless = request(batch(PRODUCER, 0, 0)).transactionalId(null);
+        ProduceRequest mixed = request(batch(PRODUCER, 0, 0), batch(8, 0, 0));
+
+        assertThat(error(connection.start(produce, V1, nameless)))
+                .isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        assertThat(error(connection.start(produce, V1, mixed)))
+                .isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+        assertThat(coordinator.count()).isZero();
+    }
+}

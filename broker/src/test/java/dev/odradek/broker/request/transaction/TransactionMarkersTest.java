@@ -1,0 +1,364 @@
+package dev.odradek.broker.request.transaction;
+
+import static dev.odradek.broker.partition.TestLogs.BROKER;
+import static dev.odradek.broker.partition.TestLogs.TOPIC;
+import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
+import static dev.odradek.broker.partition.TestLogs.registration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.TestGroups;
+import dev.odradek.broker.coordinator.cluster.CoordinatorElections;
+import dev.odradek.broker.coordinator.cluster.ImageTopics;
+import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.TestConnection;
+import dev.odradek.broker.metadata.TestCluster;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.ReplicaContext;
+import dev.odradek.broker.partition.TestLogs;
+import dev.odradek.broker.replica.local.HostedPartitions;
+import dev.odradek.broker.request.ScriptedCoordinator;
+import dev.odradek.broker.request.group.OffsetFetchHandler;
+import dev.odradek.log.LogConfig;
+import dev.odradek.log.producer.AppendOrigin;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.compress.Codec;
+import dev.odradek.wire.message.OffsetFetchRequest;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestGroup;
+import dev.odradek.wire.message.OffsetFetchRequest.OffsetFetchRequestTopics;
+import dev.odradek.wire.message.TxnOffsetCommitRequest;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
+import dev.odradek.wire.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import dev.odradek.wire.message.TxnOffsetCommitResponse;
+import dev.odradek.wire.message.WriteTxnMarkersRequest;
+import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarker;
+import dev.odradek.wire.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
+import dev.odradek.wire.message.WriteTxnMarkersResponse;
+import dev.odradek.wire.record.RecordBatchBuilder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The ends of transactions, written into real logs: two partitions of a topic, of which this
+/// broker leads the first, and the one partition of the groups.
+@SuppressWarnings("NullAway.Init") // open() sets them
+class TransactionMarkersTest {
+    private static final Uuid GROUPS_ID = new Uuid(50, 51);
+    private static final TopicPartition GROUPS =
+            new TopicPartition(InternalTopics.GROUP_OFFSETS, 0);
+    private static final int TIMEOUT_MS = 1_000;
+    private static final long PRODUCER = 7;
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(3));
+    private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
+    private final TestCluster cluster =
+            new TestCluster()
+                    .broker(BROKER, "PLAINTEXT")
+                    .topic(TOPIC, TOPIC_ID)
+                    .partition(TOPIC_ID, 0, BROKER, List.of(BROKER))
+                    .partition(TOPIC_ID, 1, 2, List.of(BROKER, 2))
+                    .topic(InternalTopics.GROUP_OFFSETS, GROUPS_ID)
+                    .partition(GROUPS_ID, 0, BROKER, List.of(BROKER));
+    private final ScriptedCoordinator coordinator = new ScriptedCoordinator();
+    private final CoordinatorRuntime<?> groups =
+            TestGroups.open(
+                    ScriptedCoordinator.config(Map.of("offsets.topic.num.partitions", "1")),
+                    clock,
+                    tasks,
+                    3,
+                    cluster.view().image());
+    private TestLogs logs;
+    private Partition led;
+    private Partition offsets;
+    private Partitions partitions;
+    private WriteTxnMarkersHandler markers;
+    private TxnOffsetCommitHandler commits;
+    private OffsetFetchHandler fetches;
+
+    @BeforeEach
+    void open(@TempDir Path path) {
+        logs = new TestLogs(path);
+        logs.isMonotonicTimeFrozen = true;
+        logs.producers.change(86_400_000, true);
+        partitions = new Partitions();
+        led = logs.led(0);
+        partitions.add(led);
+        Partition followed = logs.partition(1);
+        followed.apply(registration(2, 3, List.of(BROKER, 2), List.of(2)));
+        partitions.add(followed);
+        offsets =
+                new Partition(
+                        ReplicaContext.alone(BROKER, logs.clock()),
+                        logs.logs.create(GROUPS, GROUPS_ID, LogConfig.defaults()));
+        partitions.add(offsets);
+        lead(0);
+        var lookup = new HostedPartitions(BROKER, cluster.view(), partitions);
+        var topics = new ImageTopics(cluster.view());
+        var verifier = coordinator.verifier(cluster, tasks, clock, Map.of());
+        markers =
+                new WriteTxnMarkersHandler(
+                        new MarkerAppender(lookup, groups, logs.clock()), TIMEOUT_MS);
+        commits = new TxnOffsetCommitHandler(groups, topics, lookup, verifier);
+        fetches = new OffsetFetchHandler(groups, topics);
+    }
+
+    /// The groups are loaded from their log.
+    private void lead(int epoch) {
+        offsets.apply(registration(BROKER, epoch, List.of(BROKER), List.of(BROKER)));
+        new CoordinatorElections(BROKER, partitions, List.of(groups), Runnable::run)
+                .onServed(List.of(GROUPS));
+        tasks.runDue();
+    }
+
+    @AfterEach
+    void close() {
+        groups.close();
+        logs.close();
+    }
+
+    private static ByteBuf batch(long producerId, int epoch) {
+        ByteBuf target = Unpooled.buffer();
+        try (var builder =
+                new RecordBatchBuilder(target, Codec.NONE)
+                        .producer(producerId, (short) epoch, 0)
+                        .transactional(true)) {
+            builder.append(1_000, null, new byte[] {1});
+            builder.finish();
+        }
+        return target;
+    }
+
+    /// A producer writes in a transaction that was verified long ago.
+    private void begin(long producerId, int epoch) {
+        led.append(batch(producerId, epoch), AppendOrigin.REPLICATION, true);
+    }
+
+    private static WritableTxnMarker marker(
+            long producerId, int epoch, boolean commit, TopicPartition... written) {
+        var marker =
+                new WritableTxnMarker()
+                        .producerId(producerId)
+                        .producerEpoch((short) epoch)
+                        .transactionResult(commit)
+                        .coordinatorEpoch(5);
+        for (TopicPartition partition : written) {
+            marker.topics()
+                    .add(
+                            new WritableTxnMarkerTopic()
+                                    .name(partition.topic())
+                                    .partitionIndexes(List.of(partition.partition())));
+        }
+        return marker;
+    }
+
+    private CaughtReply<WriteTxnMarkersResponse> write(WritableTxnMarker... ends) {
+        return connection.start(
+                markers, 2, new WriteTxnMarkersRequest().markers(new ArrayList<>(List.of(ends))));
+    }
+
+    /// The errors of all partitions, as they are in the response.
+    private static List<ErrorCode> errors(CaughtReply<WriteTxnMarkersResponse> reply) {
+        return reply.get().markers().stream()
+                .flatMap(marker -> marker.topics().stream())
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> ErrorCode.of(partition.errorCode()))
+                .toList();
+    }
+
+    private static TopicPartition of(int index) {
+        return new TopicPartition(TOPIC, index);
+    }
+
+    @Test
+    void severalTransactionsEndInOneRequest() {
+        begin(PRODUCER, 0);
+        begin(8, 0);
+        assertThat(led.log().lastStableOffset()).isZero();
+
+        var reply =
+                write(
+                        marker(PRODUCER, 0, true, of(0), of(1)),
+                        marker(8, 0, false, of(0), new TopicPartition("gone", 3)));
+
+        assertThat(errors(reply))
+                .containsExactly(
+                        ErrorCode.NONE,
+                        ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                        ErrorCode.NONE,
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(reply.get().markers())
+                .extracting(marker -> marker.producerId())
+                .containsExactly(PRODUCER, 8L);
+        assertThat(led.log().lastStableOffset()).isEqualTo(4);
+        assertThat(write().get().markers()).isEmpty();
+    }
+
+    @Test
+    void coordinatorsAndProducersThatWereReplacedAreFenced() {
+        begin(PRODUCER, 3);
+        write(marker(PRODUCER, 3, true, of(0)));
+
+        assertThat(errors(write(marker(PRODUCER, 3, true, of(0)).coordinatorEpoch(4))))
+                .containsExactly(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+        assertThat(errors(write(marker(PRODUCER, 2, true, of(0)))))
+                .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
+        // With the newer protocol a marker has the next epoch.
+        begin(PRODUCER, 3);
+        assertThat(errors(write(marker(PRODUCER, 3, true, of(0)).transactionVersion((byte) 2))))
+                .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
+        assertThat(errors(write(marker(PRODUCER, 4, true, of(0)).transactionVersion((byte) 2))))
+                .containsExactly(ErrorCode.NONE);
+    }
+
+    @Test
+    void aMarkerIsAnsweredWhenItIsReplicatedOrItsTimeIsUp() {
+        begin(PRODUCER, 0);
+        led.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
+
+        var first = write(marker(PRODUCER, 0, true, of(0)));
+        assertThat(first.end()).isEqualTo("waits");
+        tasks.runForMs(TIMEOUT_MS);
+        assertThat(errors(first)).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+
+        var again = write(marker(PRODUCER, 0, true, of(0)));
+        led.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
+        tasks.runDue();
+        assertThat(errors(again)).containsExactly(ErrorCode.NONE);
+    }
+
+    private CaughtReply<TxnOffsetCommitResponse> commit(int version, int epoch, long offset) {
+        var request =
+                new TxnOffsetCommitRequest()
+                        .transactionalId("payments")
+                        .groupId("g")
+                        .producerId(PRODUCER)
+                        .producerEpoch((short) epoch);
+        for (String name : List.of(TOPIC, "gone")) {
+            var topic = new TxnOffsetCommitRequestTopic().name(name);
+            topic.partitions()
+                    .add(
+                            new TxnOffsetCommitRequestPartition()
+                                    .partitionIndex(0)
+                                    .committedOffset(offset));
+            request.topics().add(topic);
+        }
+        return connection.start(commits, version, request);
+    }
+
+    private void answer(ErrorCode error) {
+        coordinator.answer(error);
+        tasks.runDue();
+    }
+
+    private static ErrorCode error(CaughtReply<TxnOffsetCommitResponse> reply, String topic) {
+        return reply.get().topics().stream()
+                .filter(each -> each.name().equals(topic))
+                .map(each -> ErrorCode.of(each.partitions().getFirst().errorCode()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// What a consumer is told that waits for the ends of transactions.
+    private long stableOffset() {
+        var topic = new OffsetFetchRequestTopics().name(TOPIC).partitionIndexes(List.of(0));
+        var group =
+                new OffsetFetchRequestGroup().groupId("g").topics(new ArrayList<>(List.of(topic)));
+        var request = new OffsetFetchRequest().requireStable(true).groups(List.of(group));
+        var partition =
+                connection
+                        .ask(fetches, 9, request)
+                        .groups()
+                        .getFirst()
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst();
+        return partition.errorCode() == 0 ? partition.committedOffset() : -partition.errorCode();
+    }
+
+    @Test
+    void offsetsCountOnceTheMarkerIsInTheLogOfTheirGroup() {
+        var committed = commit(3, 0, 17);
+        assertThat(coordinator.answer(ErrorCode.NONE).topics().getFirst().name())
+                .isEqualTo(InternalTopics.GROUP_OFFSETS);
+        tasks.runDue();
+        assertThat(error(committed, TOPIC)).isEqualTo(ErrorCode.NONE);
+        assertThat(error(committed, "gone")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
+
+        // Also for the next coordinator, which has it from the log.
+        lead(1);
+        assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
+        assertThat(errors(write(marker(PRODUCER, 0, true, GROUPS))))
+                .containsExactly(ErrorCode.NONE);
+        assertThat(stableOffset()).isEqualTo(17);
+        lead(2);
+        assertThat(stableOffset()).isEqualTo(17);
+        assertThat(offsets.log().lastStableOffset()).isEqualTo(offsets.log().logEndOffset());
+    }
+
+    @Test
+    void theCoordinatorOfTheTransactionIsAskedBeforeOffsetsAreCommitted() {
+        var old = commit(1, 0, 17);
+        answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(error(old, TOPIC)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+        var verified = commit(3, 0, 17);
+        answer(ErrorCode.TRANSACTION_ABORTABLE);
+        assertThat(error(verified, TOPIC)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+
+        var added = commit(5, 0, 17);
+        assertThat(coordinator.answer(ErrorCode.NONE).verifyOnly()).isFalse();
+        tasks.runDue();
+        assertThat(error(added, TOPIC)).isEqualTo(ErrorCode.NONE);
+    }
+
+    @Test
+    void aProducerThatWasReplacedCommitsNoOffsets() {
+        commit(3, 2, 17);
+        answer(ErrorCode.NONE);
+        write(marker(PRODUCER, 3, false, GROUPS));
+
+        assertThat(error(commit(3, 2, 18), TOPIC)).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
+        assertThat(stableOffset()).isEqualTo(-1);
+    }
+
+    /// On an unknown error Apache Kafka's coordinator never ends the transaction.
+    @Test
+    void aRequestThatFailsIsToComeAgain() {
+        var request =
+                new WriteTxnMarkersRequest().markers(List.of(marker(PRODUCER, 0, true, of(0))));
+
+        var failure = markers.failure(request, (short) 2);
+
+        assertThat(failure.markers().getFirst().topics().getFirst().partitions())
+                .extracting(partition -> ErrorCode.of(partition.errorCode()))
+                .containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+    }
+
+    @Test
+    void markersForGroupsThatAreNotLedHereAreSentElsewhere() {
+        groups.resign(0);
+        tasks.runDue();
+
+        assertThat(errors(write(marker(PRODUCER, 0, true, GROUPS))))
+                .containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+}

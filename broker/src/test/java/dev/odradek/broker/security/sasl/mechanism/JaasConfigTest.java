@@ -1,0 +1,73 @@
+package dev.odradek.broker.security.sasl.mechanism;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The text of `sasl.jaas.config`.
+class JaasConfigTest {
+    private static final String SETTING = "listener.name.clients.plain.sasl.jaas.config";
+    private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
+
+    @Test
+    void anEntryHasAModuleAndOptions() {
+        JaasEntry entry =
+                JaasConfig.parse(
+                        MODULE
+                                + " required /* the broker */ username=\"ad min\"\n"
+                                + " password='s\\'e;c=r\"et' user_a-b=plain_word;",
+                        SETTING);
+
+        assertThat(entry.module()).isEqualTo(JaasEntry.Module.PLAIN);
+        assertThat(entry.options())
+                .isEqualTo(
+                        Map.of(
+                                "username", "ad min",
+                                "password", "s'e;c=r\"et",
+                                "user_a-b", "plain_word"));
+        assertThat(entry.toString()).doesNotContain("e;c", "ad min", "plain_word");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"allowed, com.example.Module", "disallowed, 'com.example.Module, " + MODULE + "'"})
+    void appliesTheListsOfLoginModules(String list, String modules) {
+        String property = "org.apache.kafka." + list + ".login.modules";
+        System.setProperty(property, modules);
+        try {
+            assertThatThrownBy(() -> JaasConfig.parse(MODULE + " required;", SETTING))
+                    .isInstanceOf(InvalidSettingException.class)
+                    .hasMessageContainingAll(MODULE, property);
+        } finally {
+            System.clearProperty(property);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ''                                  | begins with no login module
+                    MODULE                              | no flag such as required
+                    MODULE must;                        | no flag such as required
+                    MODULE required                     | does not end with a semicolon
+                    MODULE required password;           | no value for the option password
+                    MODULE required password=;          | no value for the option password
+                    MODULE required password=123secret; | needs double quotes
+                    MODULE required; MODULE required;   | more than one login module
+                    com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules
+                    """)
+    void whatIsNoEntryIsRefusedWithoutItsText(String text, String reason) {
+        assertThatThrownBy(() -> JaasConfig.parse(text.replace("MODULE", MODULE), SETTING))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(SETTING)
+                .hasMessageContaining(reason)
+                .message()
+                .doesNotContain("secret");
+    }
+}

@@ -1,0 +1,79 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
+
+/// An endpoint for tokens on this machine that remembers what it was asked.
+final class TokenProvider implements AutoCloseable {
+    private final HttpServer server;
+    private final LinkedBlockingQueue<Request> asked = new LinkedBlockingQueue<>();
+
+    /// @param authorization the header, or `null`
+    record Request(String authorization, String form) {
+        Map<String, String> fields() {
+            var fields = new TreeMap<String, String>();
+            for (String field : form.split("&")) {
+                String[] both = field.split("=", 2);
+                fields.put(both[0], URLDecoder.decode(both[1], UTF_8));
+            }
+            return fields;
+        }
+    }
+
+    record Answer(int status, String body) {
+        static Answer token(String token) {
+            return new Answer(200, "{\"access_token\":\"" + token + "\"}");
+        }
+    }
+
+    TokenProvider(Function<Request, Answer> answers) {
+        try {
+            server =
+                    HttpServer.create(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.createContext("/token", exchange -> answer(exchange, answers));
+        server.start();
+    }
+
+    private void answer(HttpExchange exchange, Function<Request, Answer> answers)
+            throws IOException {
+        var request =
+                new Request(
+                        String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
+                        new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+        asked.add(request);
+        Answer answer = answers.apply(request);
+        byte[] body = answer.body().getBytes(UTF_8);
+        exchange.sendResponseHeaders(answer.status(), body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/token";
+    }
+
+    /// The oldest request that nobody has taken yet.
+    Request request() {
+        return asked.remove();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}

@@ -1,0 +1,423 @@
+package dev.odradek.broker.security.sasl.oauth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.base.disk.RealDisk;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.security.sasl.SaslNode;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
+import dev.odradek.broker.security.sasl.oauth.TokenProvider.Answer;
+import dev.odradek.broker.security.sasl.oauth.TokenProvider.Request;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.PBEParameterSpec;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import org.apache.kafka.common.security.oauthbearer.ClientCredentialsJwtRetriever;
+import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
+import org.apache.kafka.common.security.oauthbearer.JwtRetriever;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How this node gets tokens, by its settings, from a provider that checks signatures.
+class TokenSetupTest {
+    private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
+    private static final String OAUTH = "sasl.oauthbearer.";
+    private static final String ASSERTION = OAUTH + "assertion.";
+    private static final String KEY = ASSERTION + "private.key.file";
+    private static final String RETRIEVER = OAUTH + "jwt.retriever.class";
+    private static final String URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private static final String FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
+    private static final String REFUSAL =
+            "{\"error\":\"invalid_client\",\"error_description\":\"who is that?\"}";
+    private static KeyPair rsa;
+    private static KeyPair curve;
+
+    private final Map<String, String> settings = new HashMap<>();
+    private final List<JaasEntry> jaas = new ArrayList<>();
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private TokenProvider provider;
+    @TempDir private Path folder;
+
+    @BeforeAll
+    static void generateKeys() throws GeneralSecurityException {
+        rsa = pair("RSA", null);
+        curve = pair("EC", "secp256r1");
+    }
+
+    private static KeyPair pair(String algorithm, @Nullable String curve)
+            throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance(algorithm);
+        if (curve != null) {
+            generator.initialize(new ECGenParameterSpec(curve));
+        }
+        return generator.generateKeyPair();
+    }
+
+    @BeforeEach
+    void start() {
+        provider = new TokenProvider(TokenSetupTest::answer);
+        System.setProperty(URLS, provider.url());
+        settings.put(OAUTH + "token.endpoint.url", provider.url());
+        settings.put(KEY, written("key.pem", pem(rsa)));
+        settings.put(ASSERTION + "claim.iss", "node-1");
+        settings.put(ASSERTION + "claim.sub", "node-1");
+        settings.put(ASSERTION + "claim.aud", "https://issuer");
+    }
+
+    @AfterEach
+    void stop() {
+        provider.close();
+        System.clearProperty(URLS);
+        System.clearProperty(FILES);
+    }
+
+    /// A token whose text is the assertion itself, for assertions that one of the keys has signed.
+    private static Answer answer(Request request) {
+        Map<String, String> fields = request.fields();
+        String assertion =
+                fields.getOrDefault("client_assertion", fields.getOrDefault("assertion", ""));
+        return isSigned(assertion) ? Answer.token(assertion) : new Answer(401, REFUSAL);
+    }
+
+    private static boolean isSigned(String assertion) {
+        try {
+            Jwt token = Jwt.parse(assertion);
+            boolean isCurve = "ES256".equals(token.header().get("alg"));
+            var signature =
+                    Signature.getInstance(
+                            isCurve ? "SHA256withECDSAinP1363Format" : "SHA256withRSA");
+            signature.initVerify((isCurve ? curve : rsa).getPublic());
+            int end = assertion.lastIndexOf('.');
+            signature.update(assertion.substring(0, end).getBytes(UTF_8));
+            return signature.verify(Base64.getUrlDecoder().decode(assertion.substring(end + 1)));
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private static String pem(KeyPair pair) {
+        return "-----BEGIN PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(pair.getPrivate().getEncoded())
+                + "\n-----END PRIVATE KEY-----\n";
+    }
+
+    private static String encryptedPem(KeyPair pair, String passphrase) throws Exception {
+        String algorithm = "PBEWithSHA1AndDESede";
+        Cipher cipher = Cipher.getInstance(algorithm);
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                SecretKeyFactory.getInstance(algorithm)
+                        .generateSecret(new PBEKeySpec(passphrase.toCharArray())),
+                new PBEParameterSpec(new byte[8], 1));
+        var key =
+                new EncryptedPrivateKeyInfo(
+                        cipher.getParameters(), cipher.doFinal(pair.getPrivate().getEncoded()));
+        return "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(key.getEncoded())
+                + "\n-----END ENCRYPTED PRIVATE KEY-----\n";
+    }
+
+    /// Writes a file that the node may read.
+    private String written(String name, String text) {
+        Path file = folder.resolve(name);
+        try {
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        String allowed = System.getProperty(FILES, "");
+        System.setProperty(FILES, allowed.isEmpty() ? file.toString() : allowed + "," + file);
+        return file.toString();
+    }
+
+    private ClientMechanism client() {
+        Map<String, String> all = new HashMap<>();
+        settings.forEach(
+                (name, value) -> all.put("listener.name.clients.oauthbearer." + name, value));
+        return new OAuthSetup(
+                        SaslNode.config(all),
+                        "CLIENTS",
+                        jaas,
+                        new RealDisk(),
+                        clock,
+                        tasks.queue("issuer-keys", 10))
+                .client(new Random(1));
+    }
+
+    private static Step login(ClientMechanism client) {
+        return client.begin("localhost").next(new byte[0]);
+    }
+
+    /// What the other node sees of a login.
+    private static Jwt shown(ClientMechanism client) {
+        Step step = login(client);
+        assertThat(step).isInstanceOf(Step.Send.class);
+        String text = new String(((Step.Send) step).token(), UTF_8);
+        return Jwt.parse(text.replace("n,,\1auth=Bearer ", "").replace("\1", ""));
+    }
+
+    private void assertRefused(String... says) {
+        assertThatThrownBy(this::client)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll(says)
+                .message()
+                .doesNotContain("\n");
+    }
+
+    private void assertNoToken(ClientMechanism client, String... says) {
+        assertThat(login(client))
+                .isInstanceOfSatisfying(
+                        Step.GiveUp.class, refused -> assertThat(refused.reason()).contains(says));
+    }
+
+    @Test
+    void anAssertionTakesThePlaceOfTheSecret() {
+        settings.put(OAUTH + "client.credentials.client.id", "node-1");
+
+        Jwt assertion = shown(client());
+
+        long now = SimClock.WALL_START_MS / 1000;
+        assertThat(assertion.header()).isEqualTo(Map.of("alg", "RS256", "typ", "JWT"));
+        assertThat(assertion.claims())
+                .isEqualTo(
+                        Map.of(
+                                "iss",
+                                "node-1",
+                                "sub",
+                                "node-1",
+                                "aud",
+                                "https://issuer",
+                                "iat",
+                                now,
+                                "nbf",
+                                now - 60,
+                                "exp",
+                                now + 300));
+        assertThat(provider.request().authorization()).isEqualTo("null");
+    }
+
+    /// Kafka's own retrievers, with the same settings, ask the same provider.
+    @Test
+    void theProviderIsAskedAsKafkaAsks() {
+        settings.put(ASSERTION + "template.file", written("template", template()));
+        settings.put(OAUTH + "client.credentials.client.id", "node 1");
+        settings.put(OAUTH + "scope", "a b");
+        for (JwtRetriever kafkas :
+                List.of(new ClientCredentialsJwtRetriever(), new JwtBearerJwtRetriever())) {
+            settings.put(RETRIEVER, kafkas.getClass().getName());
+            shown(client());
+            Map<String, String> ours = provider.request().fields();
+
+            kafkas.configure(
+                    typed(),
+                    "OAUTHBEARER",
+                    List.of(
+                            new AppConfigurationEntry(
+                                    KAFKAS + "OAuthBearerLoginModule",
+                                    LoginModuleControlFlag.REQUIRED,
+                                    Map.of())));
+            kafkas.retrieve();
+
+            assertThat(comparable(ours)).isEqualTo(comparable(provider.request().fields()));
+        }
+    }
+
+    private static String template() {
+        return "{\"header\":{\"kid\":\"k1\",\"alg\":\"none\"},\"payload\":{\"sub\":\"other\",\"roles\":[\"a\",{\"b\":null,\"c\":true,\"d\":1.5}]}}";
+    }
+
+    private Map<String, Object> typed() {
+        var typed = new HashMap<String, Object>(settings);
+        typed.put(ASSERTION + "algorithm", "RS256");
+        typed.put(ASSERTION + "claim.exp.seconds", 300);
+        typed.put(ASSERTION + "claim.nbf.seconds", 60);
+        typed.put(ASSERTION + "claim.jti.include", true);
+        typed.put("sasl.login.retry.backoff.ms", 100L);
+        typed.put("sasl.login.retry.backoff.max.ms", 1000L);
+        return typed;
+    }
+
+    /// The fields, with the assertion's content in place of the assertion, and how long it is valid
+    /// in place of until when.
+    private static Map<String, Object> comparable(Map<String, String> fields) {
+        var comparable = new HashMap<String, Object>(fields);
+        for (String name : List.of("assertion", "client_assertion")) {
+            if (fields.containsKey(name)) {
+                Jwt assertion = Jwt.parse(fields.get(name));
+                var claims = new HashMap<>(assertion.claims());
+                claims.remove("jti");
+                long issued = (Long) requireNonNull(claims.remove("iat"));
+                claims.compute("exp", (_, seconds) -> (Long) requireNonNull(seconds) - issued);
+                claims.compute("nbf", (_, seconds) -> (Long) requireNonNull(seconds) - issued);
+                comparable.put(name, List.of(assertion.header(), claims));
+            }
+        }
+        return comparable;
+    }
+
+    @Test
+    void eachAssertionHasAnIdOfItsOwnWhereThatIsAskedFor() {
+        settings.put(ASSERTION + "claim.jti.include", "true");
+        ClientMechanism client = client();
+        Object first = shown(client).claims().get("jti");
+
+        tasks.runForMs(300_000);
+
+        assertThat(shown(client).claims().get("jti"))
+                .isInstanceOf(String.class)
+                .isNotEqualTo(first);
+    }
+
+    @Test
+    void curvesSignToo() {
+        settings.put(KEY, written("curve.pem", pem(curve)));
+        settings.put(ASSERTION + "algorithm", "es256");
+
+        assertThat(shown(client()).header()).containsEntry("alg", "ES256");
+    }
+
+    /// As Kafka takes it.
+    @Test
+    void aKeyMayStandWithoutItsFrame() {
+        String bare = Base64.getEncoder().encodeToString(rsa.getPrivate().getEncoded());
+        settings.put(KEY, written("bare.key", bare + "\n"));
+
+        assertThat(shown(client()).header()).containsEntry("alg", "RS256");
+    }
+
+    @Test
+    void aKeyThatDoesNotFitTheAlgorithmIsRefusedAtTheStart() throws Exception {
+        settings.put(ASSERTION + "algorithm", "ES256");
+        assertRefused(KEY, "key.pem", "its key is of type RSA", "ES256 needs an EC key");
+
+        settings.put(KEY, written("long.pem", pem(pair("EC", "secp384r1"))));
+        assertRefused("long.pem", "P-256");
+
+        settings.put(ASSERTION + "algorithm", "RS256");
+        assertRefused("long.pem", "its key is of type EC", "RS256 needs an RSA key");
+    }
+
+    @Test
+    void aKeyThatCannotBeReadIsRefusedAtTheStart() throws Exception {
+        Path file = Path.of(requireNonNull(settings.get(KEY)));
+        Files.writeString(file, "no key");
+        assertRefused(KEY, file.toString(), "its private key is damaged");
+
+        Files.writeString(
+                file, "-----BEGIN RSA PRIVATE KEY-----\nAQ==\n-----END RSA PRIVATE KEY-----\n");
+        assertRefused("openssl pkcs8 -topk8");
+
+        Files.writeString(file, encryptedPem(rsa, "secret"));
+        assertRefused("is encrypted: set " + ASSERTION + "private.key.passphrase");
+        settings.put(ASSERTION + "private.key.passphrase", "open sesame");
+        assertRefused(ASSERTION + "private.key.passphrase");
+
+        Files.delete(file);
+        assertRefused(KEY, file.toString(), "there is no such file");
+
+        settings.remove(KEY);
+        assertRefused("Missing configuration " + KEY);
+    }
+
+    @Test
+    void aFileMustBeAllowedByWhoeverStartsTheNode() {
+        System.clearProperty(FILES);
+
+        assertRefused(KEY, requireNonNull(settings.get(KEY)), FILES);
+    }
+
+    @Test
+    void aTemplateMustBeJson() throws Exception {
+        Path template = Path.of(written("template", "header: none"));
+        settings.put(ASSERTION + "template.file", template.toString());
+        assertRefused("template.file", template.toString(), "unexpected JSON");
+
+        Files.writeString(template, "{\"payload\":[]}");
+        assertRefused("its payload must be a JSON object");
+    }
+
+    @Test
+    void anAssertionThatSomebodyElseSignsIsReadAnewForEachToken() throws Exception {
+        Jwt first = shown(client());
+        String text = provider.request().fields().get("client_assertion");
+        Path file = Path.of(written("assertion", text + "\n"));
+        settings.put(ASSERTION + "file", file.toString());
+        settings.remove(KEY);
+        ClientMechanism client = client();
+        assertThat(shown(client).claims()).isEqualTo(first.claims());
+
+        Files.writeString(file, "no token");
+        tasks.runForMs(300_000);
+
+        assertNoToken(client, ASSERTION + "file", "it has no token");
+        assertRefused(ASSERTION + "file", "it has no token");
+    }
+
+    @Test
+    void aProviderThatRefusesTheAssertionIsQuoted() throws Exception {
+        Files.writeString(Path.of(requireNonNull(settings.get(KEY))), pem(pair("RSA", null)));
+
+        ClientMechanism client = client();
+
+        assertNoToken(client, provider.url(), "status 401: invalid_client: who is that?");
+    }
+
+    @Test
+    void aSettingGoesBeforeTheOptionThatItReplaces() {
+        jaas.add(
+                new JaasEntry(
+                        JaasEntry.Module.OAUTHBEARER,
+                        Map.of("clientId", "old", "clientSecret", "old", "scope", "old")));
+        settings.remove(ASSERTION + "claim.iss");
+        settings.put(OAUTH + "client.credentials.client.id", "new");
+
+        assertNoToken(client(), "status 401");
+
+        Request asked = provider.request();
+        assertThat(asked.authorization())
+                .isEqualTo(
+                        "Basic " + Base64.getEncoder().encodeToString("new:old".getBytes(UTF_8)));
+        assertThat(asked.fields()).containsEntry("scope", "old");
+    }
+
+    @Test
+    void theUrlMustFitTheRetriever() {
+        settings.put(RETRIEVER, KAFKAS + "FileJwtRetriever");
+        assertRefused(provider.url(), "file:");
+
+        settings.put(OAUTH + "token.endpoint.url", "file:/token");
+        System.setProperty(URLS, "file:/token");
+        settings.put(RETRIEVER, KAFKAS + "JwtBearerJwtRetriever");
+        assertRefused("file:/token", "https:");
+    }
+}

@@ -1,0 +1,270 @@
+package dev.odradek.broker.security.sasl.scram;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Challenge;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Verdict;
+import dev.odradek.broker.security.sasl.mechanism.UserPassword;
+import dev.odradek.metadata.ScramCredential;
+import dev.odradek.metadata.ScramMechanism;
+import dev.odradek.wire.Principal;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Random;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Both sides of SCRAM, by the example of RFC 7677 and against Kafka's own.
+class ScramTest {
+    private static final String OURS = "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
+    private static final String NONCE = "rOprNGfwEbeRWgbNEkqO" + OURS;
+    private static final String FIRST = "n,,n=user,r=rOprNGfwEbeRWgbNEkqO";
+    private static final String SERVER_FIRST = "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096";
+    private static final String PROOF = "dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=";
+    private static final String FINAL = "c=biws,r=" + NONCE + ",p=" + PROOF;
+    private static final String SERVER_FINAL = "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=";
+
+    /// Users whose names need no escaping, and do.
+    private static final String[] NAMES = {"alice", "a=b,c", "=2C"};
+
+    private static ScramCredential credential(ScramMechanism mechanism, String password) {
+        byte[] salt = Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ==");
+        return mechanism.credential(salt, mechanism.saltedPassword(password, salt, 4096), 4096);
+    }
+
+    private static ServerExchange server() {
+        ScramCredential pencil = credential(ScramMechanism.SHA_256, "pencil");
+        return new ScramServer(
+                ScramMechanism.SHA_256,
+                user -> user.equals("user") ? pencil : null,
+                "cluster",
+                new Random(1))
+        .new Exchange(OURS);
+    }
+
+    private static String text(Verdict verdict) {
+        return switch (verdict) {
+            case Challenge challenge -> new String(challenge.token(), UTF_8);
+            case Accepted accepted -> new String(accepted.token(), UTF_8);
+            case Refused refused -> "refused: " + refused.told();
+        };
+    }
+
+    private static Verdict say(ServerExchange server, String message) {
+        return server.next(message.getBytes(UTF_8));
+    }
+
+    @Test
+    void theServerAnswersAsInTheRfc() {
+        ServerExchange server = server();
+
+        assertThat(text(say(server, FIRST))).isEqualTo(SERVER_FIRST);
+        Verdict last = say(server, FINAL);
+
+        assertThat(text(last)).isEqualTo(SERVER_FINAL);
+        assertThat(last)
+                .isInstanceOfSatisfying(
+                        Accepted.class,
+                        accepted ->
+                                assertThat(accepted.principal())
+                                        .isEqualTo(new Principal("User", "user")));
+    }
+
+    @Test
+    void theClientAnswersAsInTheRfc() {
+        ClientMechanism.Exchange client = rfcClient();
+
+        assertThat(sent(client, "")).isEqualTo(FIRST);
+        assertThat(sent(client, SERVER_FIRST)).isEqualTo(FINAL);
+        assertThat(client.next(SERVER_FINAL.getBytes(UTF_8))).isInstanceOf(Step.Done.class);
+    }
+
+    private static ClientMechanism.Exchange rfcClient() {
+        return new ScramClient(
+                ScramMechanism.SHA_256, new UserPassword("user", "pencil"), new Random(1))
+        .new Conversation("rOprNGfwEbeRWgbNEkqO");
+    }
+
+    private static String sent(ClientMechanism.Exchange client, String challenge) {
+        return client.next(challenge.getBytes(UTF_8)) instanceof Step.Send(byte[] token)
+                ? new String(token, UTF_8)
+                : "nothing";
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "x",
+                "n",
+                "n,,",
+                "n,,n=user",
+                "n,,r=rOprNGfwEbeRWgbNEkqO,n=user",
+                "n,,n=,r=rOprNGfwEbeRWgbNEkqO",
+                "n,,n=us=er,r=rOprNGfwEbeRWgbNEkqO",
+                "p=tls-unique,,n=user,r=rOprNGfwEbeRWgbNEkqO",
+                "n,,m=extension,n=user,r=rOprNGfwEbeRWgbNEkqO",
+                FINAL
+            })
+    void aFirstMessageThatIsNoneIsRefused(String message) {
+        assertThat(text(say(server(), message))).isEqualTo("refused: null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                FIRST,
+                "c=biws,r=" + NONCE,
+                "c=biws,r=" + NONCE + ",p=",
+                "c=biws,r=" + NONCE + ",p=????",
+                "c=biws,r=" + NONCE + ",p=AAAA",
+                "c=biws,r=" + NONCE + ",p=AHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=",
+                "c=biws,r=rOprNGfwEbeRWgbNEkqO,p=" + PROOF,
+                "c=biws,r=" + NONCE + "0,p=" + PROOF,
+                "c=eSws,r=" + NONCE + ",p=" + PROOF
+            })
+    void aFinalMessageThatProvesNothingIsRefused(String message) {
+        ServerExchange server = server();
+        say(server, FIRST);
+
+        assertThat(text(say(server, message))).isEqualTo("refused: null");
+    }
+
+    @Test
+    void nobodyLogsInForSomebodyElse() {
+        assertThat(text(say(server(), "n,a=admin,n=user,r=rOprNGfwEbeRWgbNEkqO")))
+                .isEqualTo(
+                        "refused: Authentication failed: Client requested an authorization id that"
+                                + " is different from username");
+    }
+
+    /// Whoever asks for users learns nothing, however often.
+    @Test
+    void aUserWhoDoesNotExistIsAskedForAPasswordLikeAnyOther() {
+        String first = text(say(server(), "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"));
+        ServerExchange again = server();
+
+        assertThat(text(say(again, "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"))).isEqualTo(first);
+        assertThat(first).startsWith("r=" + NONCE + ",s=").endsWith(",i=4096");
+        assertThat(text(say(again, FINAL))).isEqualTo("refused: null");
+        assertThat(text(say(server(), "n,,n=other,r=rOprNGfwEbeRWgbNEkqO"))).isNotEqualTo(first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "e=other-error",
+                "r=stranger,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096",
+                "r=rOprNGfwEbeRWgbNEkqO,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096",
+                "r=" + NONCE + ",s=?,i=4096",
+                "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4095",
+                "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=2000000000",
+                "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=many"
+            })
+    void theClientProvesNothingToWhoeverIsNoServer(String message) {
+        ClientMechanism.Exchange client = rfcClient();
+        client.next(new byte[0]);
+
+        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.GiveUp.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "e=invalid-proof", "v=AAAA", "v=?"})
+    void theClientWantsAProofFromTheServer(String message) {
+        ClientMechanism.Exchange client = rfcClient();
+        client.next(new byte[0]);
+        client.next(SERVER_FIRST.getBytes(UTF_8));
+
+        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.GiveUp.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ScramMechanism.class)
+    void kafkasClientLogsInHere(ScramMechanism mechanism) throws Exception {
+        for (String name : NAMES) {
+            ScramCredential credential = credential(mechanism, "geheim");
+            ServerExchange server =
+                    new ScramServer(
+                                    mechanism,
+                                    user -> user.equals(name) ? credential : null,
+                                    "cluster",
+                                    new Random(1))
+                            .begin();
+            var client = new ScramSaslClient(kafkas(mechanism), answers(name));
+
+            Verdict verdict = server.next(client.evaluateChallenge(new byte[0]));
+            while (verdict instanceof Challenge(byte[] token)) {
+                verdict = server.next(client.evaluateChallenge(token));
+            }
+
+            assertThat(verdict).isInstanceOf(Accepted.class);
+            client.evaluateChallenge(((Accepted) verdict).token());
+            assertThat(client.isComplete()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ScramMechanism.class)
+    void thisNodeLogsInAtKafka(ScramMechanism mechanism) throws Exception {
+        var kept = new ScramFormatter(kafkas(mechanism)).generateCredential("geheim", 8192);
+        for (String name : NAMES) {
+            var server =
+                    new ScramSaslServer(
+                            kafkas(mechanism),
+                            Map.of(),
+                            callbacks -> {
+                                if (((NameCallback) callbacks[0]).getDefaultName().equals(name)) {
+                                    ((ScramCredentialCallback) callbacks[1]).scramCredential(kept);
+                                }
+                            });
+            ClientMechanism.Exchange client =
+                    new ScramClient(mechanism, new UserPassword(name, "geheim"), new Random(1))
+                            .begin("localhost");
+
+            Step step = client.next(new byte[0]);
+            while (step instanceof Step.Send(byte[] token)) {
+                step = client.next(server.evaluateResponse(token));
+            }
+
+            assertThat(step).isInstanceOf(Step.Done.class);
+            assertThat(server.getAuthorizationID()).isEqualTo(name);
+        }
+    }
+
+    private static org.apache.kafka.common.security.scram.internals.ScramMechanism kafkas(
+            ScramMechanism mechanism) {
+        return org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
+                mechanism.mechanismName());
+    }
+
+    private static CallbackHandler answers(String name) {
+        return callbacks -> {
+            for (Callback callback : callbacks) {
+                switch (callback) {
+                    case NameCallback asked -> asked.setName(name);
+                    case PasswordCallback asked -> asked.setPassword("geheim".toCharArray());
+                    default -> throw new UnsupportedCallbackException(callback);
+                }
+            }
+        };
+    }
+}
