@@ -1,10 +1,12 @@
 package dev.odradek.broker;
 
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DelegationTokens;
+import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NodeSettings;
@@ -18,6 +20,9 @@ import dev.odradek.broker.metadata.ControllerRegistrar;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metadata.metrics.ControllerMetrics;
 import dev.odradek.broker.metadata.metrics.LeaderElections;
+import dev.odradek.broker.node.ControllerClient;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.controller.Controller;
 import dev.odradek.controller.spi.ControllerSettings;
@@ -31,10 +36,10 @@ import java.net.InetAddress;
 import java.util.List;
 
 /// A node as a controller: it decides on changes of the cluster while it leads the metadata quorum.
-final class ControllerServer {
+final class ControllerServer implements NodePart {
     private static final int QUEUE_CAPACITY = 1_000_000;
 
-    private final SharedParts shared;
+    private final NodeContext node;
     private final QueueLoad load;
     private final TaskQueue queue;
     private final Controller controller;
@@ -43,10 +48,11 @@ final class ControllerServer {
     /// Decides nothing before the metadata quorum starts.
     ///
     /// @param mutations what clients may change
-    ControllerServer(SharedParts shared, MutationQuotas mutations) throws IOException {
-        this.shared = shared;
-        BrokerConfig config = shared.config();
-        NodeEnvironment environment = shared.environment();
+    ControllerServer(NodeContext node, MutationQuotas mutations, Plugins plugins)
+            throws IOException {
+        this.node = node;
+        BrokerConfig config = node.config();
+        NodeEnvironment environment = node.environment();
         List<VersionedRecord> bootstrap =
                 BootstrapFile.initialRecords(environment.disk(), config.metadataLogDir());
         this.load = new QueueLoad(environment.clock());
@@ -56,15 +62,14 @@ final class ControllerServer {
                 new Controller(
                         queue,
                         environment.clock(),
-                        Quorum.of(shared.metadata().quorum()),
-                        settings(config, shared.clusterId(), environment.plugins()),
-                        new ClusterConfigRules(shared.live()::current),
+                        Quorum.of(node.metadata().quorum()),
+                        settings(config, node.clusterId(), plugins),
+                        new ClusterConfigRules(node.live()::current),
                         bootstrap,
                         mutations,
                         environment.random());
-        shared.metadata().host(controller);
+        node.metadata().host(controller);
         this.elections = new LeaderElections(environment.clock());
-        shared.metadata().publisher().subscribe(elections);
     }
 
     private static ControllerSettings settings(
@@ -105,24 +110,24 @@ final class ControllerServer {
     ControllerChannel channel() {
         return new LocalController(
                 controller,
-                shared.metadata().quorum().requests(),
-                shared.config().listeners().controllerNames().getFirst());
+                node.metadata().quorum().requests(),
+                node.config().listeners().controllerNames().getFirst());
     }
 
     /// The same handlers, through which this controller learns at once of brokers whose process
     /// ends.
-    List<RequestHandler<?, ?>> watchBrokers(List<RequestHandler<?, ?>> handlers) {
+    List<RequestHandler<?, ?>> watchBrokers(List<RequestHandler<?, ?>> handlers, Peers peers) {
         var gone =
                 new GoneBrokers(
-                        shared.network().peers(),
-                        shared.environment().clock(),
+                        peers,
+                        node.clock(),
                         controller::committedImage,
-                        shared.config().listeners().interBroker(),
+                        node.interBrokerListener(),
                         controller::brokerIsGone);
-        MetadataPublisher publisher = shared.metadata().publisher();
+        MetadataPublisher publisher = node.metadata().publisher();
         publisher.subscribe((delta, _) -> gone.onBrokers(delta));
         publisher.onLeader(leader -> {
-            if (leader.isLeader(shared.config().nodeId())) {
+            if (leader.isLeader(node.nodeId())) {
                 gone.lookAtAll();
             }
         });
@@ -135,29 +140,36 @@ final class ControllerServer {
     void start(ControllerClient active) {
         var registrar =
                 new ControllerRegistrar(
-                        shared.config().nodeId(),
-                        shared.environment().randomId(),
-                        shared.lifecycleQueue(),
+                        node.nodeId(),
+                        node.environment().randomId(),
+                        node.lifecycleQueue(),
                         controller::committedImage,
-                        shared.registrations()::controller,
+                        node.registrations()::controller,
                         active::registerController);
-        var _ = shared.metadata().publisher().first().thenRun(registrar::begin);
+        var _ = node.metadata().publisher().first().thenRun(registrar::begin);
     }
 
-    void addTo(Metrics metrics) {
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        return List.of(elections);
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
         ControllerMetrics.add(
                 metrics,
                 controller,
                 elections,
-                shared.metadata().quorum()::ignoresStaticVoters,
-                shared.metadata().publisher()::failures,
-                shared.metadata().quorum()::highWatermark,
+                node.metadata().quorum()::ignoresStaticVoters,
+                node.metadata().publisher()::failures,
+                node.metadata().quorum()::highWatermark,
                 load,
-                shared.environment().clock());
+                node.clock());
     }
 
-    /// After the metadata quorum, which calls it.
-    void close() {
-        queue.close();
+    /// Closes after the metadata quorum, which calls the controller.
+    @Override
+    public void close(Shutdown shutdown) {
+        shutdown.step("the controller", queue::close);
     }
 }

@@ -5,9 +5,11 @@ import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
@@ -53,11 +55,10 @@ public final class EmbeddedNode {
                         clock,
                         tasks,
                         new HandleCache(DirectoryStalls.watched(disk, config), OPEN_FILES_MAX),
-                        network,
-                        random,
-                        new Plugins());
+                        random);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
-        var server = new Server(config, environment, directories, onStorageLost);
+        var server =
+                new Server(config, environment, network, new Plugins(), directories, onStorageLost);
         if (config.get(OwnSettings.HTTP_PORT) >= 0) {
             var _ = server.metrics(); // for /metrics
         }

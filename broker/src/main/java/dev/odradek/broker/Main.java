@@ -7,15 +7,19 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.console.ConsolePart;
 import dev.odradek.broker.logging.NodeLog;
 import dev.odradek.broker.metrics.NodeMBeans;
 import dev.odradek.broker.net.NettySettings;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.node.DirectoryStalls;
+import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;
 import dev.odradek.broker.storage.StorageException;
@@ -167,10 +171,15 @@ public final class Main {
                         new ThreadTasks(clock, Main::onBug),
                         new HandleCache(
                                 DirectoryStalls.watched(disk, config), openFilesMax(config)),
+                        new SecureRandom());
+        var server =
+                new Server(
+                        config,
+                        environment,
                         NetworkServer::open,
-                        new SecureRandom(),
-                        plugins);
-        var server = new Server(config, environment, directories, Main::onStorageLost);
+                        plugins,
+                        directories,
+                        Main::onStorageLost);
         NodeMBeans.publish(server.metrics());
         // Not sooner: a start that cannot be ends with one line.
         logWarnings.forEach(log::warn);
@@ -232,7 +241,7 @@ public final class Main {
     /// Nothing where the port is not known yet; the line that says that it is open has it then.
     private static String consoleLink(BrokerConfig config) {
         return config.isBroker() && config.get(OwnSettings.HTTP_PORT) > 0
-                ? "; console: " + NodeConsole.url(config, config.get(OwnSettings.HTTP_PORT)) + "/"
+                ? "; console: " + ConsolePart.url(config, config.get(OwnSettings.HTTP_PORT)) + "/"
                 : "";
     }
 

@@ -4,6 +4,7 @@ import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.metadata.RegistrationRefusedException;
+import dev.odradek.broker.node.StartFailedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;

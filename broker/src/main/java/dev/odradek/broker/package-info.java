@@ -1,5 +1,5 @@
-/// The node: [dev.odradek.broker.Main] starts it, [dev.odradek.broker.Server] assembles it and is
-/// the one place that knows every part.
+/// The process and the order of its parts. [dev.odradek.broker.Main] starts a node, and
+/// [dev.odradek.broker.Server] lists its parts, each of which assembles itself in its own package.
 ///
 /// Threads: start and stop run on the main thread and the shutdown hook; everything else on the
 /// owners that the parts name.

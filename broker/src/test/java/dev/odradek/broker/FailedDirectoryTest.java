@@ -2,6 +2,7 @@ package dev.odradek.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.node.StorageLostException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.CreateTopicsRequest;

@@ -7,6 +7,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.metrics.MetricReader;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.plugin.Plugins;
@@ -46,13 +47,13 @@ class StartTimeTest {
                             clock,
                             new ThreadTasks(clock, (_, bug) -> node.bugs.add(bug)),
                             new HandleCache(disk, 100),
-                            NetworkServer::open,
-                            new Random(1),
-                            new Plugins());
+                            new Random(1));
             var server =
                     new Server(
                             config,
                             environment,
+                            NetworkServer::open,
+                            new Plugins(),
                             NodeDirectories.open(disk, config, "format"),
                             node.bugs::add);
             try {

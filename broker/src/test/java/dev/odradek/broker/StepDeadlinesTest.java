@@ -3,6 +3,7 @@ package dev.odradek.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.util.Random;

@@ -318,6 +318,13 @@ public final class BrokerConfig {
         return listeners;
     }
 
+    /// The listeners that this node binds: those of the roles that it has.
+    public List<Listener> servedListeners() {
+        return listeners().bound().stream()
+                .filter(each -> listeners().isController(each) ? isController() : isBroker())
+                .toList();
+    }
+
     /// The fixed voters of `controller.quorum.voters`, one for each id; empty where the voters are
     /// found in the metadata log.
     public List<Voter> voters() {

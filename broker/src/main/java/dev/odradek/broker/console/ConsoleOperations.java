@@ -1,7 +1,7 @@
 package dev.odradek.broker.console;
 
-import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.console.access.Access;
 import dev.odradek.broker.console.api.AclsApi;
 import dev.odradek.broker.console.api.ClientValuesApi;
@@ -22,8 +22,7 @@ import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
 import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.node.NodeContext;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,47 +35,38 @@ public final class ConsoleOperations {
 
     /// What the console works with.
     ///
-    /// @param dispatcher has the handlers that clients have
-    /// @param interBrokerListener where other brokers are asked
     /// @param workers answer; no event loop waits for the console
     /// @param everySecond has a short task run so often
     /// @param isOwnHost whether the node's settings name a host; in lower case
-    /// @param random nobody can guess what it yields
     public record Means(
-            RequestDispatcher dispatcher,
-            PeerChannels peers,
-            String interBrokerListener,
-            WorkerPool workers,
-            TaskQueue timer,
-            Consumer<Runnable> everySecond,
-            Predicate<String> isOwnHost,
-            RandomGenerator random) {}
+            WorkerPool workers, Consumer<Runnable> everySecond, Predicate<String> isOwnHost) {}
 
-    /// @param failureDelayMs how long the answer to a wrong password waits
-    public static ConsolePages pages(
-            ConsoleNode node, Access access, Means means, int failureDelayMs) {
+    public static ConsolePages pages(ConsoleNode node, Access access, Means means) {
+        NodeContext context = node.context();
         return new ConsolePages(
                 all(node, access, means),
-                new Visitors(access, node.nodeId(), node.clock(), means.random()),
+                new Visitors(access, node.nodeId(), node.clock(), context.environment().random()),
                 new SameSite(means.isOwnHost(), access.authenticator().proxies()),
                 means.workers(),
-                means.timer(),
-                failureDelayMs);
+                context.lifecycleQueue(),
+                context.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
     /// Each once.
     static List<Operation> all(ConsoleNode node, Access access, Means means) {
+        NodeContext context = node.context();
+        RandomGenerator random = context.environment().random();
         var rights = new Rights(access.authorization());
         var requests =
                 new NodeRequests(
                         node.nodeId(),
-                        means.interBrokerListener(),
-                        means.dispatcher(),
-                        means.peers(),
-                        node.image(),
+                        context.interBrokerListener(),
+                        context.dispatcher(),
+                        context.peers(),
+                        node::image,
                         rights,
                         means.workers(),
-                        means.timer(),
+                        context.lifecycleQueue(),
                         node.clock());
         var topics = new Topics(node, rights);
         var groups = new Groups(node, requests);
@@ -88,12 +78,12 @@ public final class ConsoleOperations {
                         new OverviewApi(node, rights, topics, groups, changes, means.workers())
                                 .operations(),
                         new TopicsApi(node, rights, topics, offsets, requests).operations(),
-                        new RecordsApi(node, rights, topics, offsets, requests, means.random())
+                        new RecordsApi(node, rights, topics, offsets, requests, random)
                                 .operations(),
                         new GroupsApi(node, rights, topics, groups, offsets, requests).operations(),
                         configs.operations(),
                         new ClientValuesApi(node, rights).operations(),
-                        new UsersApi(requests, means.random()).operations(),
+                        new UsersApi(requests, random).operations(),
                         new AclsApi(requests).operations(),
                         new QuotasApi(requests).operations(),
                         new ClusterApi(node, rights, requests).operations())

@@ -8,15 +8,21 @@ import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.time.Clock;
+import dev.odradek.broker.partition.Leadership;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
 import dev.odradek.groups.GroupCensus;
 import dev.odradek.groups.GroupCoordinatorShard;
 import dev.odradek.groups.classic.GroupState;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.directory.GroupType;
+import dev.odradek.wire.InternalTopics;
+import dev.odradek.wire.TopicPartition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -180,5 +186,31 @@ public final class CoordinatorMetrics {
     private static void putMeter(Map<String, Supplier<?>> values, String name, Meter meter) {
         values.put(name + "-rate", meter::perSecondInMinute);
         values.put(name + "-count", () -> (double) meter.count());
+    }
+
+    /// How far the share coordinator has deleted its logs. Nobody else deletes their records, so
+    /// that is where they begin.
+    ///
+    /// @param statePartitions how many partitions its topic has
+    public static void addPruning(
+            Metrics metrics, Partitions partitions, IntSupplier statePartitions) {
+        String topic = InternalTopics.SHARE_GROUP_STATE;
+        metrics.addAll(
+                "kafka.server:type=share-coordinator-metrics,topic=*,partition=*",
+                visitor -> {
+                    for (int index = 0; index < statePartitions.getAsInt(); index++) {
+                        Partition state = partitions.get(new TopicPartition(topic, index));
+                        if (state != null
+                                && state.leadership() instanceof Leadership.Leading
+                                && state.log().logStartOffset() > 0) {
+                            visitor.metric(pruned(state), topic, Integer.toString(index));
+                        }
+                    }
+                });
+    }
+
+    private static Metric pruned(Partition state) {
+        return new Metric.Group(
+                Map.of("last-pruned-offset", () -> (double) state.log().logStartOffset()));
     }
 }

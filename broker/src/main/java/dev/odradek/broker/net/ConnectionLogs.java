@@ -5,13 +5,13 @@ import dev.odradek.base.time.Clock;
 import org.slf4j.Logger;
 
 /// The rate limit for warnings that any remote host can cause: three per key in a minute.
-final class ConnectionLogs {
+public final class ConnectionLogs {
     private static final int MESSAGES_MAX = 3;
     private static final long INTERVAL_MS = 60_000;
 
     private ConnectionLogs() {}
 
-    static RateLimitedLog limited(Logger log, Clock clock) {
+    public static RateLimitedLog limited(Logger log, Clock clock) {
         return RateLimitedLog.perInterval(log, clock, MESSAGES_MAX, INTERVAL_MS);
     }
 }

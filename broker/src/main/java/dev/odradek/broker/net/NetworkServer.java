@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// The listeners of a node and the connections that came through them.
 ///
 /// Methods are called by the one who starts and stops the node; others where they say so.
-public final class NetworkServer implements NodeNetwork {
+public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     private static final int UNSENT_BYTES_LOW = 256 * 1024;
     private static final int UNSENT_BYTES_HIGH = 1024 * 1024;
     private static final long SWEEP_MS = 1000;
@@ -231,8 +231,8 @@ public final class NetworkServer implements NodeNetwork {
     }
 
     @Override
-    public Peers peers(@Nullable TlsEngines tls) {
-        return tls == null ? peers : peers.by(tls);
+    public Peers peers(TlsEngines tls) {
+        return peers.by(tls);
     }
 
     /// Any thread.

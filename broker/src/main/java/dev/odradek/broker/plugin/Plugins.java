@@ -17,6 +17,7 @@ import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
 import dev.odradek.broker.security.acl.PluggedAuthorizer;
+import dev.odradek.broker.security.assembly.SecurityPlugins;
 import dev.odradek.broker.security.quota.PluggedQuotas;
 import dev.odradek.broker.security.sasl.PluggedSasl;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the user's own classes do for a node. A class that cannot do what its setting says is an
 /// [dev.odradek.broker.config.setting.InvalidSettingException], with one line.
-public final class Plugins implements AutoCloseable {
+public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
     private @Nullable ReportedNode reported;
@@ -70,6 +71,7 @@ public final class Plugins implements AutoCloseable {
     /// The class of `authorizer.class.name`, which must be set.
     ///
     /// @param role of the node for which it decides
+    @Override
     public PluggedAuthorizer authorizer(BrokerConfig config, ListenerRole role) {
         var named =
                 new PluginClass(
@@ -79,6 +81,7 @@ public final class Plugins implements AutoCloseable {
     }
 
     /// The class of `principal.builder.class`, for one listener.
+    @Override
     public PrincipalBuilder principalBuilder(BrokerConfig config, String listener) {
         var named =
                 new PluginClass(
@@ -88,6 +91,7 @@ public final class Plugins implements AutoCloseable {
     }
 
     /// The classes of the users' own for SASL; none is loaded before it is asked for.
+    @Override
     public PluggedSasl sasl(BrokerConfig config) {
         return new PluggedSasl() {
             private @Nullable PluggedSasl loaded;
@@ -123,6 +127,7 @@ public final class Plugins implements AutoCloseable {
     }
 
     /// The class of `client.quota.callback.class`, which must be set.
+    @Override
     public PluggedQuotas quotas(BrokerConfig config, String clusterId) {
         PluginClass named =
                 requireNonNull(PluginClass.of(config, QuotaSettings.CLIENT_QUOTA_CALLBACK_CLASS));
@@ -130,6 +135,7 @@ public final class Plugins implements AutoCloseable {
     }
 
     /// The class of `ssl.engine.factory.class` of a listener, which must be set.
+    @Override
     public PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings) {
         var named =
                 new PluginClass(
@@ -142,6 +148,7 @@ public final class Plugins implements AutoCloseable {
     }
 
     /// Registers the classes of `security.providers` in this JVM.
+    @Override
     public void addSecurityProviders(BrokerConfig config) {
         Setting<@Nullable String> setting = SecuritySettings.SECURITY_PROVIDERS;
         List<PluginClass> named = PluginClass.ofList(setting.name(), config.get(setting));

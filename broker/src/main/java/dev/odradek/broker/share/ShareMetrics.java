@@ -3,19 +3,15 @@ package dev.odradek.broker.share;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.console.cluster.Visitor;
 import dev.odradek.broker.fetch.WaitingMetrics;
-import dev.odradek.broker.partition.Leadership;
-import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.metrics.PartitionSources;
 import dev.odradek.broker.share.ShareFetchMeters.OfGroup;
 import dev.odradek.broker.share.ShareFetchMeters.PartitionKey;
-import dev.odradek.wire.InternalTopics;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What share groups read here: Kafka's `ShareGroupMetrics` and `SharePartitionMetrics`.
@@ -64,32 +60,6 @@ public final class ShareMetrics {
         OF_PARTITIONS.forEach((name, metric) ->
                 metrics.addAll(
                         PARTITIONS.formatted(name), new OfPartitions(meters.partitions(), metric)));
-    }
-
-    /// How far the share coordinator has deleted its logs. Nobody else deletes their records, so
-    /// that is where they begin.
-    ///
-    /// @param statePartitions how many partitions its topic has
-    public static void addPruning(
-            Metrics metrics, Partitions partitions, IntSupplier statePartitions) {
-        String topic = InternalTopics.SHARE_GROUP_STATE;
-        metrics.addAll(
-                "kafka.server:type=share-coordinator-metrics,topic=*,partition=*",
-                visitor -> {
-                    for (int index = 0; index < statePartitions.getAsInt(); index++) {
-                        Partition state = partitions.get(new TopicPartition(topic, index));
-                        if (state != null
-                                && state.leadership() instanceof Leadership.Leading
-                                && state.log().logStartOffset() > 0) {
-                            visitor.metric(pruned(state), topic, Integer.toString(index));
-                        }
-                    }
-                });
-    }
-
-    private static Metric pruned(Partition state) {
-        return new Metric.Group(
-                Map.of("last-pruned-offset", () -> (double) state.log().logStartOffset()));
     }
 
     private record OfGroups(Map<String, OfGroup> all, Function<OfGroup, Metric> metric)

@@ -73,7 +73,7 @@ class SettingReadersTest {
     private static Map<Setting<?>, Set<String>> readers() {
         Map<Setting<?>, Set<String>> readers = new HashMap<>();
         for (JavaClass table : CLASSES) {
-            if (table.getPackageName().equals(Setting.class.getPackageName())) {
+            if (table.getPackageName().equals(Settings.class.getPackageName())) {
                 for (JavaField field : table.getFields()) {
                     if (field.getRawType().isEquivalentTo(Setting.class)
                             && Modifier.isStatic(field.reflect().getModifiers())) {

@@ -1,12 +1,14 @@
 package dev.odradek.broker.console;
 
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.console.cluster.ConsoleNode;
 import dev.odradek.broker.dispatch.RequestDispatcher;
-import dev.odradek.broker.partition.BrokerMeters;
-import dev.odradek.broker.partition.Partitions;
-import dev.odradek.metadata.ClusterImage;
+import dev.odradek.broker.node.NodeContext;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
@@ -23,34 +25,26 @@ public final class OperationTable {
         var clock = new SimClock();
         var tasks = new SimTasks(clock, new Random(1));
         var queue = tasks.queue("test", 10);
-        var node =
-                new ConsoleNode(
-                        1,
-                        "",
-                        "",
-                        "",
-                        () -> ClusterImage.EMPTY,
-                        () -> 1,
+        var config = BrokerConfig.of(QuickStart.properties(Path.of("unused"), List.of()));
+        var environment = new NodeEnvironment(clock, tasks, null, new Random(1));
+        var context =
+                new NodeContext(
+                        config,
                         null,
-                        new Partitions(),
-                        (_, _) -> {},
-                        new BrokerMeters(clock),
+                        environment,
+                        "",
                         null,
                         null,
-                        () -> 0,
-                        () -> 0,
-                        clock);
-        var access = TestAccess.of(true, clock, queue);
-        var means =
-                new ConsoleOperations.Means(
                         new RequestDispatcher(),
                         null,
-                        "",
-                        tasks.pool("test", 1),
+                        null,
+                        null,
                         queue,
-                        _ -> {},
-                        _ -> false,
-                        new Random(1));
+                        null,
+                        _ -> {});
+        var node = new ConsoleNode(context, null, (_, _) -> {}, null);
+        var access = TestAccess.of(true, clock, queue);
+        var means = new ConsoleOperations.Means(tasks.pool("test", 1), _ -> {}, _ -> false);
         return ConsoleOperations.all(node, access, means).stream()
                 .map(each ->
                         new Row(

@@ -61,10 +61,11 @@ final class PlantedSlowBugs {
                                     "a broker fences itself for a stalled directory that does not hold its metadata")
                             .plantedBy(
                                     dropCall(
-                                            "broker.SelfFencing",
+                                            "broker.replica.local.SelfFencing",
                                             "shouldFence",
                                             "isDirectoryAssignmentSupported"),
-                                    dropCall("broker.SelfFencing", "fence", "suspend"))
+                                    dropCall(
+                                            "broker.replica.local.SelfFencing", "fence", "suspend"))
                             .foundBy(IsolationChecks.NO_BROKER_FENCED, 9, LONG),
                     bug(ENTRY, "HEALTHY_REPLICAS_WITHDRAWN")
                             .describedAs(

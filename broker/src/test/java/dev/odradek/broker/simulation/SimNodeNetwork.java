@@ -96,9 +96,13 @@ final class SimNodeNetwork implements NodeNetwork {
 
     @Override
     public int port(String listener) {
+        return binding(listener).port();
+    }
+
+    private ListenerBinding binding(String listener) {
         for (ListenerBinding each : listeners) {
             if (each.name().equals(listener)) {
-                return each.port();
+                return each;
             }
         }
         throw new IllegalArgumentException("no listener " + listener);
@@ -112,6 +116,27 @@ final class SimNodeNetwork implements NodeNetwork {
                 flow.loop().execute(flow::begin);
             }
         }
+    }
+
+    @Override
+    public void serve(String listener) {
+        // A simulated node has one listener for each role.
+        serve(binding(listener).role());
+    }
+
+    @Override
+    public void suspend(ListenerRole role) {
+        // The simulated clients give up by themselves.
+    }
+
+    @Override
+    public int connectionCount() {
+        return connections.size();
+    }
+
+    @Override
+    public void slowAfterMs(long ms) {
+        // The simulation measures latencies itself.
     }
 
     @Override

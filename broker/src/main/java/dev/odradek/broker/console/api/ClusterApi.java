@@ -65,7 +65,7 @@ public final class ClusterApi {
         rights.requireOnCluster(visitor, DESCRIBE);
         Listing listing = Listing.of(input);
         List<Move> found =
-                moving.of(node.image().get().topics()).stream()
+                moving.of(node.image().topics()).stream()
                         .filter(move -> listing.isFound(move.topic()))
                         .toList();
         var replicas = new ArrayList<Replica>();

@@ -125,7 +125,7 @@ public final class ConfigsApi {
         }
         try {
             int id = Integer.parseInt(resource.name());
-            if (node.image().get().broker(id) != null) {
+            if (node.image().broker(id) != null) {
                 return id;
             }
         } catch (NumberFormatException _) {
@@ -214,7 +214,7 @@ public final class ConfigsApi {
         rights.requireOnCluster(visitor, DESCRIBE_CONFIGS);
         Listing listing = Listing.of(input);
         var found = new ArrayList<Map.Entry<ConfigResource, ? extends Map<String, String>>>();
-        for (var each : node.image().get().configs().byResource().entrySet()) {
+        for (var each : node.image().configs().byResource().entrySet()) {
             if (each.getKey().type() == Type.CLIENT_METRICS
                     && listing.isFound(each.getKey().name())) {
                 found.add(each);

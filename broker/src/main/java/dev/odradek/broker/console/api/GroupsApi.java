@@ -62,7 +62,7 @@ public final class GroupsApi {
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
-        this.committed = new GroupOffsets(requests, node.image());
+        this.committed = new GroupOffsets(requests, node::image);
         this.lags = new GroupLags(node, committed, offsets);
         this.requests = requests;
     }

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 /// @param declaredPermissions not enforced here: only the action knows the resources, so it does
 ///   the checks. `NodeConsoleTest` verifies that it requires each of these. Empty if every
 ///   authenticated user may call the operation
-public record Operation(boolean isPost, String path, List<Right> declaredPermissions, LaterAction action) {
+public record Operation(
+        boolean isPost, String path, List<Right> declaredPermissions, LaterAction action) {
     /// To do something to a resource.
     public record Right(AclOperation operation, ResourceType resource) {}
 

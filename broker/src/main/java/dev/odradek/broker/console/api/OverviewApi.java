@@ -21,6 +21,7 @@ import dev.odradek.broker.console.cluster.Visitor;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.partition.Traffic;
+import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectoryView;
 import dev.odradek.metadata.BrokerRegistration;
@@ -79,9 +80,9 @@ public final class OverviewApi {
         return new JsonObject()
                 .with("user", visitor.name())
                 .with("loginNeeded", false)
-                .with("clusterId", node.clusterId())
+                .with("clusterId", node.context().clusterId())
                 .with("nodeId", node.nodeId())
-                .with("version", node.version())
+                .with("version", PeerChannels.SOFTWARE_VERSION)
                 .with(
                         "may",
                         new JsonObject()
@@ -113,10 +114,10 @@ public final class OverviewApi {
     private JsonObject overview(Visitor visitor) {
         // Before all that it stands for, so that no change is missed.
         long version = changes.version();
-        ClusterImage image = node.image().get();
+        ClusterImage image = node.image();
         boolean seesAll = rights.mayOnCluster(visitor, DESCRIBE);
         Counts counts = topics.counts(visitor, image, seesAll);
-        int controllerId = node.controllerId().getAsInt();
+        int controllerId = node.context().controllerId();
         return new JsonObject()
                 .with("changes", version)
                 .with("controllerId", controllerId < 0 ? null : controllerId)
@@ -166,7 +167,7 @@ public final class OverviewApi {
 
     /// Where clients of the same listener find the broker, else those of its first.
     private @Nullable Endpoint address(BrokerRegistration broker) {
-        return broker.endpoint(node.listener())
+        return broker.endpoint(node.context().interBrokerListener())
                 .orElseGet(() -> broker.endpoints().values().stream().findFirst().orElse(null));
     }
 
@@ -178,8 +179,8 @@ public final class OverviewApi {
                 .with("bytesIn", node.meters().traffic(Traffic.BYTES_IN).count())
                 .with("bytesOut", node.meters().traffic(Traffic.BYTES_OUT).count())
                 .with("messagesIn", node.meters().traffic(Traffic.MESSAGES_IN).count())
-                .with("requests", node.requestCount().getAsLong())
-                .with("connections", node.connectionCount().getAsLong())
+                .with("requests", node.requestCount())
+                .with("connections", node.connectionCount())
                 .with("heapUsed", runtime.totalMemory() - runtime.freeMemory())
                 .with(
                         "processCpuMs",
@@ -195,7 +196,8 @@ public final class OverviewApi {
         long startNanos = node.clock().nanoTime();
         Disks known = disks;
         if (known == null || startNanos - known.untilNanos() > 0) {
-            List<JsonObject> list = node.logs().describe().stream().map(OverviewApi::disk).toList();
+            List<JsonObject> list =
+                    node.replication().logs().describe().stream().map(OverviewApi::disk).toList();
             long endNanos = node.clock().nanoTime();
             long keptNanos = Math.max(DISKS_KEPT_NANOS, DISKS_KEPT_TIMES * (endNanos - startNanos));
             known = new Disks(list, endNanos + keptNanos);

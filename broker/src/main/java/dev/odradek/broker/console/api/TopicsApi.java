@@ -90,7 +90,7 @@ public final class TopicsApi {
         Listing listing = Listing.of(input);
         boolean showsInternal = input.flag("internal");
         boolean showsTroubled = input.flag("troubled");
-        ClusterImage image = node.image().get();
+        ClusterImage image = node.image();
         Set<String> wanted = showsTroubled ? troubled.of(image.topics()) : Set.of();
         List<TopicImage> found =
                 topics.all(
@@ -137,7 +137,8 @@ public final class TopicsApi {
                 image.configs()
                         .value(ConfigResource.topic(topic), TopicSettings.CLEANUP_POLICY.name());
         return own == null
-                ? String.join(",", node.live().current().get(LogSettings.LOG_CLEANUP_POLICY))
+                ? String.join(
+                        ",", node.context().live().current().get(LogSettings.LOG_CLEANUP_POLICY))
                 : own;
     }
 

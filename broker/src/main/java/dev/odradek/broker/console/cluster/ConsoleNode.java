@@ -2,36 +2,53 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.coordinator.EndOffsets;
-import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.telemetry.ClientMetrics;
-import dev.odradek.log.node.LogDirectories;
 import dev.odradek.metadata.ClusterImage;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
-/// What the console looks at in the memory of its node, a broker.
+/// The parts of a broker that the console reads directly from memory.
 ///
-/// @param controllerId of the active controller; negative when there is none
-/// @param partitions those with a replica here
-/// @param ends where partitions end that have none
-/// @param requestCount of all clients since the start
-/// @param connectionCount clients that are connected now
+/// @param ends finds the end offsets of partitions without a replica on this broker
 public record ConsoleNode(
-        int nodeId,
-        String clusterId,
-        String version,
-        String listener,
-        Supplier<ClusterImage> image,
-        IntSupplier controllerId,
-        LiveConfig live,
-        Partitions partitions,
+        NodeContext context,
+        ReplicationPart replication,
         EndOffsets ends,
-        BrokerMeters meters,
-        LogDirectories logs,
-        ClientMetrics clientMetrics,
-        LongSupplier requestCount,
-        LongSupplier connectionCount,
-        Clock clock) {}
+        ClientMetrics clientMetrics) {
+
+    public int nodeId() {
+        return context.nodeId();
+    }
+
+    public Clock clock() {
+        return context.clock();
+    }
+
+    public ClusterImage image() {
+        return context.image();
+    }
+
+    /// The partitions with a replica on this broker.
+    public Partitions partitions() {
+        return replication.partitions();
+    }
+
+    public BrokerMeters meters() {
+        return replication.meters();
+    }
+
+    /// The number of requests since the start.
+    public long requestCount() {
+        return context.dispatcher().counts().stream()
+                .mapToLong(RequestDispatcher.RequestCount::requests)
+                .sum();
+    }
+
+    /// The number of clients and nodes that are connected.
+    public long connectionCount() {
+        return context.listeners().connectionCount();
+    }
+}

@@ -79,7 +79,7 @@ public final class Groups {
     /// @throws Refusal when the visitor's quota is used up
     public GroupListing list(Visitor visitor) {
         Map<Integer, CompletableFuture<Pending<ListGroupsResponse>>> asked = new LinkedHashMap<>();
-        for (BrokerRegistration broker : node.image().get().brokers().values()) {
+        for (BrokerRegistration broker : node.image().brokers().values()) {
             if (!broker.fenced()) {
                 asked.put(
                         broker.id(),

@@ -21,12 +21,12 @@ public final class NodeActivity {
     /// Since the last call.
     @SuppressWarnings("ReferenceEquality") // topics that are unchanged are the same object
     public boolean hasChanged() {
-        ClusterImage imageNow = node.image().get();
-        int controllerIdNow = node.controllerId().getAsInt();
+        ClusterImage imageNow = node.image();
+        int controllerIdNow = node.context().controllerId();
         long bytesNow =
                 node.meters().traffic(Traffic.BYTES_IN).count()
                         + node.meters().traffic(Traffic.BYTES_OUT).count();
-        long connectionsNow = node.connectionCount().getAsLong();
+        long connectionsNow = node.connectionCount();
         boolean hasChanged =
                 bytesNow != bytes
                         || connectionsNow != connections

@@ -36,7 +36,7 @@ public final class Topics {
 
     /// @throws Refusal when there is none for the visitor
     public TopicImage find(Visitor visitor, String name) {
-        TopicImage topic = node.image().get().topics().topic(name);
+        TopicImage topic = node.image().topics().topic(name);
         if (topic == null || !rights.may(visitor, DESCRIBE, TOPIC, name)) {
             throw Refusal.noTopic(name);
         }

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// coordinators, which live on internal topics.
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
     private static final RateLimitedLog refusals =
-            RateLimitedLog.forFailures(LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
+            RateLimitedLog.forFailures(
+                    LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
 
     /// A number of partitions or replicas that the controller's own settings decide.
     private static final int BY_CONTROLLER = -1;

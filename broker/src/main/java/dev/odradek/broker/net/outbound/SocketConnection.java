@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 @OwnedBy("the connection's event loop")
 final class SocketConnection implements PeerConnection, FrameSink {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketConnection");
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.net.SocketConnection");
     private static final BugLog bugs = new BugLog(log);
 
     /// No answer is longer. A buffer grows as bytes arrive, so that this bound costs nothing.

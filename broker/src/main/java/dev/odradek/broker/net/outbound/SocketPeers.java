@@ -8,7 +8,6 @@ import dev.odradek.base.net.Peers;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.net.ConnectionLogs;
-import dev.odradek.broker.net.QuietLog;
 import dev.odradek.broker.net.loop.EventLoops;
 import dev.odradek.broker.net.loop.LoopRole;
 import dev.odradek.broker.net.tls.TlsEngines;

@@ -3,7 +3,6 @@ package dev.odradek.broker.net.outbound;
 import dev.odradek.base.logging.RateLimitedLog;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.net.QuietLog;
 import dev.odradek.broker.net.tls.TlsEngines;
 import dev.odradek.broker.net.tls.TlsHandshake;
 import io.netty.channel.Channel;

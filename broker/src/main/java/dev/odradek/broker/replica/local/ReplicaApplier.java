@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
 /// and ends to lead.
 @OwnedBy("the metadata queue")
 public final class ReplicaApplier implements MetadataPublisher.Subscriber {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.metadata.ReplicaApplier");
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.metadata.ReplicaApplier");
     private static final BugLog bugs = new BugLog(log);
 
     private final ReplicaContext context;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /// has said how much the client may change. The controller's own thread cannot wait for that.
 public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         implements ControllerChannel {
-    private static final BugLog bugs = new BugLog(LoggerFactory.getLogger("dev.odradek.broker.forward.QuotaController"));
+    private static final BugLog bugs =
+            new BugLog(LoggerFactory.getLogger("dev.odradek.broker.forward.QuotaController"));
     private static final Set<ApiKey> LIMITED =
             Set.of(ApiKey.CREATE_TOPICS, ApiKey.CREATE_PARTITIONS, ApiKey.DELETE_TOPICS);
 

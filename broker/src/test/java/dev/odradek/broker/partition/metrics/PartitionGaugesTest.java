@@ -6,12 +6,12 @@ import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.coordinator.CoordinatorMetrics;
 import dev.odradek.broker.metrics.MetricReader;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.partition.TestLogs;
-import dev.odradek.broker.share.ShareMetrics;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.ReplicaConfig;
 import dev.odradek.log.producer.AppendOrigin;
@@ -90,7 +90,7 @@ final class PartitionGaugesTest {
 
     @Test
     void theShareCoordinatorTellsHowFarItHasPrunedWhatItLeads() {
-        ShareMetrics.addPruning(metrics, partitions, () -> 2);
+        CoordinatorMetrics.addPruning(metrics, partitions, () -> 2);
         String bean =
                 "kafka.server:type=share-coordinator-metrics,topic=__share_group_state,partition=1";
         Partition state = logs.partition("__share_group_state", 1, LogConfig.defaults());

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: any except event loops. Refreshes from a URL run on the queue.
 final class IssuerKeys implements VerificationKeyResolver {
-    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
     /// Shortest interval between refreshes that unknown keys trigger: any client can name one.

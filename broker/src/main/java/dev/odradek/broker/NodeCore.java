@@ -1,0 +1,206 @@
+package dev.odradek.broker;
+
+import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.forward.PeerGauges;
+import dev.odradek.broker.forward.QuorumChannels;
+import dev.odradek.broker.metadata.ClusterMetadata;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.metadata.QuorumSetup;
+import dev.odradek.broker.metadata.metrics.NodeMetrics;
+import dev.odradek.broker.metadata.metrics.QuorumMetrics;
+import dev.odradek.broker.net.NodeConnections;
+import dev.odradek.broker.net.NodeNetwork;
+import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.node.AdvertisedListeners;
+import dev.odradek.broker.node.ControllerChannels;
+import dev.odradek.broker.node.DirectoryStalls;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.node.NodeRegistrations;
+import dev.odradek.broker.node.StorageLostException;
+import dev.odradek.broker.partition.metrics.LogGauges;
+import dev.odradek.broker.plugin.Plugins;
+import dev.odradek.broker.security.assembly.Authentication;
+import dev.odradek.broker.storage.NodeDirectories;
+import dev.odradek.broker.storage.StorageCompatibility;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.raft.driver.MetadataQuorum;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the services that all parts of a node use: authentication, the network, the cluster's
+/// metadata and the dynamic settings. [Server] closes them, between the parts.
+final class NodeCore {
+    private static final Logger log = LoggerFactory.getLogger(Server.class);
+    private static final int QUEUE_CAPACITY = 10_000;
+
+    /// The Kafka release that monitoring tools are told this node is.
+    private static final String VERSION = "4.3.2";
+
+    private static final String COMMIT = "odradek";
+
+    private final long startMs;
+    private final Authentication authentication;
+    private final NodeConnections connections;
+    private final ClusterMetadata metadata;
+    private final NodeContext context;
+
+    NodeCore(
+            BrokerConfig config,
+            NodeEnvironment environment,
+            NodeNetwork.Opener opener,
+            Plugins plugins,
+            NodeDirectories directories,
+            Consumer<Throwable> onStorageLost)
+            throws IOException, BindFailedException {
+        this.startMs = environment.clock().wallMs();
+        var coldReads =
+                ColdReads.open(
+                        environment.tasks(),
+                        config.logDirs().size(),
+                        environment.threads(config).blockingHandlerWork(),
+                        environment.clock());
+        var dispatcher = new RequestDispatcher();
+        String clusterId = directories.requireClusterId();
+        this.authentication =
+                Authentication.open(
+                        config, environment, plugins, clusterId, this::image, dispatcher);
+        // The ports are bound before any log is read: a conflict fails at once, and clients wait
+        // in the backlog from now on.
+        this.connections =
+                new NodeConnections(
+                        config,
+                        environment,
+                        opener,
+                        plugins,
+                        authentication.logins(),
+                        dispatcher,
+                        coldReads);
+        this.metadata = openMetadata(config, environment, directories, onStorageLost);
+        NodeNetwork network = connections.network();
+        this.context =
+                new NodeContext(
+                        config,
+                        liveConfig(config, plugins),
+                        environment,
+                        clusterId,
+                        metadata,
+                        network,
+                        dispatcher,
+                        connections.brokers(),
+                        coldReads,
+                        new DirectoryStalls(config, environment),
+                        environment.tasks().queue("broker-lifecycle", QUEUE_CAPACITY),
+                        new NodeRegistrations(config, network, clusterId, environment.randomId()),
+                        onStorageLost);
+    }
+
+    private ClusterMetadata openMetadata(
+            BrokerConfig config,
+            NodeEnvironment environment,
+            NodeDirectories directories,
+            Consumer<Throwable> onStorageLost)
+            throws IOException {
+        Path directory = config.metadataLogDir();
+        return ClusterMetadata.open(
+                config,
+                environment,
+                QuorumSetup.settings(
+                        config,
+                        directories.requireClusterId(),
+                        directories.requireId(directory),
+                        AdvertisedListeners.resolve(
+                                config.listeners().advertisedController(), connections.network())),
+                new QuorumChannels(
+                        connections.controllers(),
+                        config.listeners().controllerNames().getFirst(),
+                        config.get(QuorumSettings.CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS)),
+                StorageCompatibility::check,
+                cause -> onStorageLost.accept(StorageLostException.ofMetadata(directory, cause)));
+    }
+
+    private LiveConfig liveConfig(BrokerConfig config, Plugins plugins) {
+        var live =
+                new LiveConfig(
+                        config.withProviders(System.getenv(), plugins::valueSource)
+                                .judgedBy(wanted -> {
+                                    connections.tls().check(wanted);
+                                    plugins.check(wanted);
+                                }));
+        connections.settingListeners().forEach(live::onChange);
+        live.onChange(plugins::settings);
+        return live;
+    }
+
+    private ClusterImage image() {
+        return metadata.cluster().image();
+    }
+
+    NodeContext context() {
+        return context;
+    }
+
+    Authentication authentication() {
+        return authentication;
+    }
+
+    NodeConnections connections() {
+        return connections;
+    }
+
+    /// @param local the controller in this process, or [ControllerChannel#NONE]
+    ControllerChannels controllerChannels(ControllerChannel local) {
+        return ControllerChannels.open(
+                context,
+                local,
+                connections.controllers(),
+                connections.network().peers().controlLoop());
+    }
+
+    /// The part that applies dynamic settings and connection quotas.
+    NodePart settings() {
+        return NodePart.subscribing(context.live(), connections::onImage);
+    }
+
+    void addMetrics(Metrics metrics) {
+        BrokerConfig config = context.config();
+        MetadataQuorum quorum = metadata.quorum();
+        var node = new NodeMetrics(metrics, this::image, context.clock());
+        node.addVersion(config.nodeId(), VERSION, COMMIT, startMs);
+        node.addFeatures(context.registrations().supportedFeatures(), quorum::kraftVersion);
+        node.addMetadata(
+                context::controllerId,
+                quorum::ignoresStaticVoters,
+                metadata.publisher(),
+                metadata.follower(),
+                metadata.load());
+        if (config.isController()) {
+            node.addRole("ControllerServer", context.clusterId());
+        }
+        if (config.isBroker()) {
+            node.addRole("KafkaServer", context.clusterId());
+        }
+        QuorumMetrics.add(metrics, quorum, context.clock());
+        connections.addMetrics(metrics);
+        PeerGauges.add(metrics, config, connections.controllers(), connections.brokers());
+        LogGauges.addStalls(metrics, context.stalls().directories());
+        LogGauges.addMetadata(metrics, metadata.log(), context.environment().flushes());
+    }
+
+    void closeMetadata() {
+        try {
+            metadata.close();
+        } catch (IOException e) {
+            log.error("Closing the metadata log failed: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.odradek.broker.config;
+
+import dev.odradek.base.disk.Disk;
+import dev.odradek.base.disk.HandleCache;
+import dev.odradek.base.measure.Timer;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.wire.codec.Uuid;
+import java.util.random.RandomGenerator;
+
+/// The resources that a node gets from its host: time, threads, files and randomness. A simulation
+/// supplies its own.
+///
+/// @param random may be used by several threads
+/// @param flushes measures the flushes of all logs, including the metadata log
+public record NodeEnvironment(
+        Clock clock, Tasks tasks, HandleCache handles, RandomGenerator random, Timer flushes) {
+    public NodeEnvironment(Clock clock, Tasks tasks, HandleCache handles, RandomGenerator random) {
+        this(clock, tasks, handles, random, new Timer(clock));
+    }
+
+    public Disk disk() {
+        return handles.disk();
+    }
+
+    public ThreadCounts threads(BrokerConfig config) {
+        return new ThreadCounts(config, tasks.processors());
+    }
+
+    public Uuid randomId() {
+        return new Uuid(random.nextLong(), random.nextLong());
+    }
+}

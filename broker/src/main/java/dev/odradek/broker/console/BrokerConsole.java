@@ -1,0 +1,114 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.coordinator.EndOffsets;
+import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
+import dev.odradek.broker.metrics.text.ClientText;
+import dev.odradek.broker.metrics.text.ClusterText;
+import dev.odradek.broker.metrics.text.MetricsText;
+import dev.odradek.broker.metrics.text.RemoteEnds;
+import dev.odradek.broker.net.HttpHost;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.broker.telemetry.ClientMetrics;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.BrokerRegistration;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The content that a broker adds to its HTTP port. The console's pages and threads are created for
+/// the first user, since most brokers never have one.
+final class BrokerConsole implements AutoCloseable {
+    private static final int WORKERS = 4;
+    private static final int QUEUE_CAPACITY = 1_000;
+
+    private final NodeContext node;
+    private final ReplicationPart replication;
+    private final CoordinatorsPart coordinators;
+    private final ClientMetrics clientMetrics;
+    private volatile @Nullable Opened opened;
+
+    /// @param requests starts the handlers that the console calls, so that no client waits for them
+    private record Opened(ConsolePages pages, WorkerPool workers, TaskQueue requests) {}
+
+    BrokerConsole(
+            NodeContext node,
+            ReplicationPart replication,
+            CoordinatorsPart coordinators,
+            ClientMetrics clientMetrics) {
+        this.node = node;
+        this.replication = replication;
+        this.coordinators = coordinators;
+        this.clientMetrics = clientMetrics;
+    }
+
+    /// The node's metrics together with those of topics, groups and clients.
+    MetricsText text(Metrics metrics) {
+        var cluster =
+                new ClusterText(
+                        node.nodeId(),
+                        node::image,
+                        replication.partitions(),
+                        coordinators.groups(),
+                        new RemoteEnds(endOffsets()),
+                        node.clock());
+        return new MetricsText(metrics, cluster, new ClientText(clientMetrics::forEach));
+    }
+
+    /// The log directories that have failed; any thread.
+    List<Path> offlineDirectories() {
+        LogDirectories logs = replication.logs();
+        return logs.paths().stream().filter(logs::isOffline).toList();
+    }
+
+    /// Called on the event loop of the port.
+    ConsolePages pages(Access access, HttpHost host) {
+        Opened current = opened;
+        if (current == null) {
+            current = open(access, host);
+            opened = current;
+        }
+        return current.pages();
+    }
+
+    private Opened open(Access access, HttpHost host) {
+        WorkerPool workers = node.tasks().pool("console", WORKERS);
+        TaskQueue requests = node.tasks().queue("console-requests", QUEUE_CAPACITY);
+        ConsolePages pages =
+                ConsoleOperations.pages(
+                        new ConsoleNode(node, replication, endOffsets(), clientMetrics),
+                        access.on(requests),
+                        new ConsoleOperations.Means(workers, host::everySecond, this::isOwnHost));
+        return new Opened(pages, workers, requests);
+    }
+
+    private EndOffsets endOffsets() {
+        return coordinators.endOffsets(RemoteEnds.TIMEOUT_MS);
+    }
+
+    /// Whether the settings or the registration name a host as this node.
+    private boolean isOwnHost(String host) {
+        BrokerRegistration own = node.image().broker(node.nodeId());
+        return host.equalsIgnoreCase(node.config().get(OwnSettings.HTTP_HOST))
+                || node.config().get(OwnSettings.HTTP_ALLOWED_HOSTS).stream()
+                        .anyMatch(host::equalsIgnoreCase)
+                || (own != null
+                        && own.endpoints().values().stream()
+                                .anyMatch(each -> host.equalsIgnoreCase(each.host())));
+    }
+
+    @Override
+    public void close() {
+        Opened current = opened;
+        if (current != null) {
+            current.workers().close(WorkerPool.OTHERS_MS_MAX);
+            current.requests().close();
+        }
+    }
+}

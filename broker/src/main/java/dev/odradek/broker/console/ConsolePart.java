@@ -1,0 +1,189 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
+import dev.odradek.broker.metrics.text.MetricsText;
+import dev.odradek.broker.net.HttpHost;
+import dev.odradek.broker.net.NetworkGauges;
+import dev.odradek.broker.net.NodeConnections;
+import dev.odradek.broker.net.NodeNetwork;
+import dev.odradek.broker.net.NodeTls;
+import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.assembly.Authentication;
+import dev.odradek.broker.telemetry.TelemetryPart;
+import dev.odradek.metadata.BrokerRegistration;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Metrics, health checks and the console over HTTP, if the settings name a port. The port may open
+/// while the rest of the node is still being built, so its content arrives step by step.
+public final class ConsolePart implements NodePart {
+    private final NodeContext node;
+    private final NodeNetwork network;
+    private final AtomicReference<State> state =
+            new AtomicReference<>(new State(Phase.STARTING, null, null));
+
+    /// Null if the settings name no port, or if the network cannot serve HTTP.
+    private final @Nullable HttpPort port;
+
+    private enum Phase {
+        /// The authorizer may not be ready yet.
+        STARTING,
+        STARTED,
+        /// Readiness checks fail, so that no new clients are sent to this node.
+        LEAVING
+    }
+
+    /// @param broker null until the broker is built, and on a node that is only a controller
+    /// @param metrics null until the node is built
+    private record State(
+            Phase phase, @Nullable BrokerConsole broker, @Nullable MetricsText metrics) {
+        State in(Phase next) {
+            return new State(next, broker, metrics);
+        }
+    }
+
+    public ConsolePart(
+            NodeContext node,
+            NodeConnections connections,
+            Authentication authentication,
+            Authorization authorization) {
+        this.node = node;
+        this.network = connections.network();
+        if (node.config().get(OwnSettings.HTTP_PORT) >= 0 && network instanceof HttpHost host) {
+            var setup = new HttpAccessSetup(node, authentication, authorization);
+            this.port =
+                    new HttpPort(
+                            node,
+                            host,
+                            connections.tls().http(),
+                            (workers, meters) -> pages(host, setup.access(meters), workers));
+        } else {
+            this.port = null;
+        }
+    }
+
+    /// The address at which a browser on this machine finds the port, without a path.
+    public static String url(BrokerConfig config, int port) {
+        String host = config.get(OwnSettings.HTTP_HOST);
+        return (NodeTls.httpListener(config) == null ? "http://" : "https://")
+                + (host.isEmpty() ? "localhost" : host.contains(":") ? "[" + host + "]" : host)
+                + ":"
+                + port;
+    }
+
+    /// Adds the console and the metrics of a broker. Call before [#export].
+    public void showBroker(
+            ReplicationPart replication, CoordinatorsPart coordinators, TelemetryPart telemetry) {
+        if (port != null) {
+            var broker = new BrokerConsole(node, replication, coordinators, telemetry.clients());
+            state.updateAndGet(now -> new State(now.phase(), broker, now.metrics()));
+        }
+    }
+
+    /// Serves `metrics` from now on.
+    public void export(Metrics metrics) {
+        if (port != null) {
+            BrokerConsole broker = state().broker();
+            var text = broker == null ? new MetricsText(metrics, null, null) : broker.text(metrics);
+            state.updateAndGet(now -> new State(now.phase(), now.broker(), text));
+        }
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        if (port != null) {
+            NetworkGauges.addHttp(metrics, network, port.meters());
+        }
+    }
+
+    @Override
+    public void onStarted() {
+        state.updateAndGet(now -> now.in(Phase.STARTED));
+        if (port != null) {
+            port.onStarted();
+        }
+    }
+
+    /// Called when the node begins its controlled shutdown.
+    public void onLeaving() {
+        state.updateAndGet(now -> now.phase() == Phase.STARTED ? now.in(Phase.LEAVING) : now);
+    }
+
+    private State state() {
+        return Objects.requireNonNull(state.get());
+    }
+
+    private HttpPages pages(HttpHost host, Access access, WorkerPool workers) {
+        return new Console(
+                access,
+                this::isReady,
+                this::storageHealth,
+                () -> metrics(access),
+                () -> console(access, host),
+                workers,
+                node.lifecycleQueue(),
+                node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
+    }
+
+    /// Whether the node has started and the cluster counts on it.
+    private boolean isReady() {
+        if (state().phase() != Phase.STARTED) {
+            return false;
+        }
+        BrokerRegistration own = node.image().broker(node.nodeId());
+        return node.config().isBroker() ? own != null && !own.fenced() : node.controllerId() >= 0;
+    }
+
+    private StorageHealth storageHealth() {
+        BrokerConfig config = node.config();
+        BrokerConsole broker = state().broker();
+        return StorageHealth.of(
+                node.stalls().directories(),
+                node.stalls().metadata(),
+                config.isBroker()
+                        ? config.logDirs().stream().map(Path::toAbsolutePath).toList()
+                        : List.of(),
+                broker == null ? List.of() : broker.offlineDirectories());
+    }
+
+    private @Nullable MetricsText metrics(Access access) {
+        State now = state();
+        boolean awaitsAuthorizer =
+                now.phase() == Phase.STARTING && access.authorization().isEnabled();
+        return awaitsAuthorizer ? null : now.metrics();
+    }
+
+    private @Nullable ConsolePages console(Access access, HttpHost host) {
+        State now = state();
+        BrokerConsole broker = now.broker();
+        return now.phase() == Phase.STARTING || broker == null ? null : broker.pages(access, host);
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        shutdown.step("the console", this::closeWorkers);
+    }
+
+    private void closeWorkers() {
+        if (port != null) {
+            port.close();
+        }
+        BrokerConsole broker = state().broker();
+        if (broker != null) {
+            broker.close();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.Subnet;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.console.access.Access;
+import dev.odradek.broker.console.access.HttpAuthenticator;
+import dev.odradek.broker.console.access.ListenerPolicy;
+import dev.odradek.broker.console.access.ListenerPolicy.Encryption;
+import dev.odradek.broker.console.access.Proxies;
+import dev.odradek.broker.dispatch.Authenticator;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.net.HttpMeters;
+import dev.odradek.broker.net.NodeListeners;
+import dev.odradek.broker.net.NodeTls;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.broker.security.assembly.Authentication;
+import dev.odradek.broker.security.sasl.PasswordLogin;
+import dev.odradek.broker.security.tls.ClientNames;
+import dev.odradek.broker.security.tls.TlsSettings;
+import dev.odradek.wire.Principal;
+import java.util.List;
+import java.util.function.Function;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/// Derives the access rules of the HTTP port from the settings of the node's listeners.
+record HttpAccessSetup(
+        NodeContext node, Authentication authentication, Authorization authorization) {
+    Access access(HttpMeters meters) {
+        BrokerConfig config = node.config();
+        ListenerRole role = config.isBroker() ? ListenerRole.BROKER : ListenerRole.CONTROLLER;
+        List<ListenerPolicy> listeners =
+                NodeListeners.bindings(config).stream()
+                        .filter(each -> each.role() == role)
+                        .map(each -> policy(each.name()))
+                        .toList();
+        var proxies =
+                new Proxies(
+                        config.get(OwnSettings.HTTP_TRUSTED_PROXIES).stream()
+                                .map(Subnet::parse)
+                                .toList());
+        return new Access(
+                new HttpAuthenticator(
+                        listeners, role, proxies, meters, node.clock(), node.lifecycleQueue()),
+                authorization,
+                NodeTls.httpListener(config) != null,
+                () -> !authorization.isEnabled() && hasAnonymousConsole(listeners));
+    }
+
+    /// A proxy that leaves no trace cannot be told from a local browser. So by default the console
+    /// is anonymous only if there is no authentication that such a proxy could bypass.
+    private boolean hasAnonymousConsole(List<ListenerPolicy> listeners) {
+        BrokerConfig config = node.config();
+        return switch (config.get(OwnSettings.HTTP_CONSOLE_ANONYMOUS)) {
+            case "true" -> listeners.stream().anyMatch(ListenerPolicy::allowsAnonymous);
+            case "false" -> false;
+            default ->
+                    listeners.stream().allMatch(ListenerPolicy::allowsAnonymous)
+                            && config.get(OwnSettings.HTTP_TRUSTED_PROXIES).isEmpty();
+        };
+    }
+
+    private ListenerPolicy policy(String listener) {
+        Authenticator.Factory sasl = authentication.logins().clients().get(listener);
+        List<PasswordLogin> passwords =
+                sasl == null
+                        ? List.of()
+                        : PasswordLogin.of(
+                                sasl,
+                                key -> node.image().scram().get(key),
+                                node.environment().random());
+        boolean sharesTls = listener.equals(NodeTls.httpListener(node.config()));
+        return new ListenerPolicy(
+                listener,
+                () -> encryption(listener),
+                sharesTls,
+                passwords,
+                sasl == null ? naming(listener, sharesTls) : null);
+    }
+
+    private Encryption encryption(String listener) {
+        if (!node.config().listeners().protocol(listener).isTls()) {
+            return Encryption.NONE;
+        }
+        var settings = new TlsSettings(node.live().current(), listener);
+        if (settings.clientAuth() == TlsSettings.ClientAuth.REQUIRED) {
+            return Encryption.CLIENT_CERTIFICATE;
+        }
+        return settings.hasOwnEngines() ? Encryption.CUSTOM_TLS : Encryption.TLS;
+    }
+
+    private Function<ConnectionState, @Nullable Principal> naming(
+            String listener, boolean sharesTls) {
+        PrincipalBuilder builder = authentication.principals().builder(listener);
+        if (builder != null) {
+            boolean isTls = node.config().listeners().protocol(listener).isTls();
+            return connection -> build(builder, connection, isTls);
+        }
+        if (!sharesTls) {
+            return _ -> Principal.ANONYMOUS;
+        }
+        ClientNames names = new TlsSettings(node.config(), listener).clientNames();
+        return connection -> {
+            SSLSession tls = connection.tls();
+            return tls == null ? Principal.ANONYMOUS : names.principal(tls);
+        };
+    }
+
+    private static @Nullable Principal build(
+            PrincipalBuilder builder, ConnectionState connection, boolean isTlsListener) {
+        try {
+            PrincipalBuilder.Built built = builder.build(connection);
+            if (isTlsListener && connection.tls() == null) {
+                // The builder saw a plaintext client, which it may take for an internal one.
+                return Principal.ANONYMOUS;
+            }
+            connection.builtAs(built);
+            return built.principal();
+        } catch (PrincipalBuilder.RefusedException _) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package dev.odradek.broker.console;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.net.HttpHost;
+import dev.odradek.broker.net.HttpMeters;
+import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.broker.net.tls.TlsEngines;
+import dev.odradek.broker.node.NodeContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Binds a node's HTTP port. It opens once the node has started, so that it does not slow the
+/// start, or after three seconds, so that liveness probes succeed during a long start. A port that
+/// cannot be bound is retried, and never keeps the node from serving clients.
+final class HttpPort implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeConsole");
+    private static final int WORKERS = 2;
+    private static final long START_MS = 3_000;
+    private static final long RETRY_MS = 10_000;
+
+    private final NodeContext node;
+    private final HttpHost host;
+    private final @Nullable TlsEngines tls;
+    private final Site site;
+    private final HttpMeters meters;
+
+    /// Null until the port opens. Written on the lifecycle queue.
+    private volatile @Nullable WorkerPool workers;
+
+    /// Creates the pages of the port, for each attempt to bind it.
+    interface Site {
+        HttpPages pages(WorkerPool workers, HttpMeters meters);
+    }
+
+    /// @param tls null without HTTPS
+    HttpPort(NodeContext node, HttpHost host, @Nullable TlsEngines tls, Site site) {
+        this.node = node;
+        this.host = host;
+        this.tls = tls;
+        this.site = site;
+        this.meters = new HttpMeters(node.clock());
+        node.lifecycleQueue().schedule(START_MS, this::open);
+    }
+
+    HttpMeters meters() {
+        return meters;
+    }
+
+    /// Opens the port, unless a long start has already opened it.
+    void onStarted() {
+        node.lifecycleQueue().execute(this::open);
+    }
+
+    private void open() {
+        if (workers == null) {
+            WorkerPool pool = node.tasks().pool("metrics", WORKERS);
+            workers = pool;
+            bindOn(pool, true);
+        }
+    }
+
+    /// Not on the queue of the heartbeats, because the host name may have to be resolved.
+    private void bindOn(WorkerPool pool, boolean isFirstAttempt) {
+        if (!pool.tryExecute(() -> bind(pool, isFirstAttempt))) {
+            log.debug("The node stops before its port for metrics opens");
+        }
+    }
+
+    private void bind(WorkerPool pool, boolean isFirstAttempt) {
+        BrokerConfig config = node.config();
+        String name = config.get(OwnSettings.HTTP_HOST);
+        int port = config.get(OwnSettings.HTTP_PORT);
+        try {
+            var address =
+                    name.isEmpty()
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(InetAddress.getByName(name), port);
+            int bound = host.serveHttp(address, tls, site.pages(pool, meters));
+            host.everySecond(meters::tick);
+            String url = ConsolePart.url(config, bound);
+            log.info(
+                    "Metrics and health: {}/metrics{}",
+                    url,
+                    config.isBroker() ? "; console: " + url + "/" : "");
+        } catch (IOException e) {
+            if (isFirstAttempt) {
+                log.warn(
+                        "No metrics and health checks on {}:{} yet: {}; change {} or {}, or free the"
+                                + " port, which is tried again every {} s",
+                        name,
+                        port,
+                        e.getMessage(),
+                        OwnSettings.HTTP_HOST,
+                        OwnSettings.HTTP_PORT,
+                        RETRY_MS / 1000);
+            }
+            node.lifecycleQueue().schedule(RETRY_MS, () -> bindOn(pool, false));
+        }
+    }
+
+    @Override
+    public void close() {
+        WorkerPool pool = workers;
+        if (pool != null) {
+            pool.close(WorkerPool.OTHERS_MS_MAX);
+        }
+    }
+}

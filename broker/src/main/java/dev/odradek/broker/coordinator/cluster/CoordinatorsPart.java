@@ -1,0 +1,262 @@
+package dev.odradek.broker.coordinator.cluster;
+
+import dev.odradek.base.measure.MeasuredPool;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ConsumerGroupConfig;
+import dev.odradek.broker.config.StreamsGroupConfig;
+import dev.odradek.broker.config.table.GroupSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.coordinator.CoordinatorMetrics;
+import dev.odradek.broker.coordinator.CoordinatorRuntime;
+import dev.odradek.broker.coordinator.EndOffsets;
+import dev.odradek.broker.coordinator.GroupCoordinator;
+import dev.odradek.broker.coordinator.GroupMeters;
+import dev.odradek.broker.coordinator.InternalTopicCreation;
+import dev.odradek.broker.coordinator.LeaderOffsets;
+import dev.odradek.broker.coordinator.MarkerAppender;
+import dev.odradek.broker.coordinator.MarkerSender;
+import dev.odradek.broker.coordinator.ShareCoordinator;
+import dev.odradek.broker.coordinator.ShareStateRoutes;
+import dev.odradek.broker.coordinator.ShareStateSender;
+import dev.odradek.broker.coordinator.TopicRights;
+import dev.odradek.broker.coordinator.TransactionCoordinator;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.ControllerClient;
+import dev.odradek.broker.node.MembershipPart;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.groups.GroupCoordinatorShard;
+import dev.odradek.groups.assignor.Assignor;
+import dev.odradek.groups.sharestate.ShareStates;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// The group, transaction and share coordinators of a broker, and their clients for the
+/// coordinators on other brokers.
+public final class CoordinatorsPart implements NodePart {
+    private final NodeContext node;
+    private final Partitions partitions;
+    private final PartitionLookup lookup;
+    private final int requestTimeoutMs;
+    private final GroupTopics groupTopics = new GroupTopics();
+    private final TopicCreation topicCreation;
+    private final ShareCoordinator shares;
+    private final ShareStates shareStates;
+    private final GroupMeters groupMeters;
+    private final MeasuredPool groupWorkers;
+    private final List<Assignor> assignors;
+    private final CoordinatorRuntime<GroupCoordinatorShard> groups;
+    private final ProducerIds producerIds;
+    private final MarkerAppender markers;
+    private final CoordinatorRuntime<?> transactions;
+    private final CoordinatorElections elections;
+
+    /// The decisions that the group coordinator leaves to the authorizer and to plug-ins.
+    ///
+    /// @param describable filters the topics that a member may describe
+    /// @param creatable filters the internal topics that a member may create
+    /// @param customAssignor loads an assignor by its class name
+    public record GroupPolicies(
+            TopicRights describable,
+            TopicRights creatable,
+            Function<String, Assignor> customAssignor) {}
+
+    public CoordinatorsPart(
+            NodeContext node,
+            MembershipPart membership,
+            ReplicationPart replication,
+            GroupPolicies policies) {
+        BrokerConfig config = node.config();
+        ControllerClient controller = membership.controller();
+        this.node = node;
+        this.partitions = replication.partitions();
+        this.lookup = replication.lookup();
+        this.requestTimeoutMs = config.get(NodeSettings.REQUEST_TIMEOUT_MS);
+        this.topicCreation =
+                new TopicCreation(node.metadata().cluster(), node.live(), controller::createTopics);
+
+        this.shares = ShareCoordinator.open(config, node.clock(), node.tasks(), groupTopics);
+        this.shareStates = shareStateClient(replication.queue());
+
+        int threads = config.get(GroupSettings.GROUP_COORDINATOR_BACKGROUND_THREADS);
+        WorkerPool background = node.tasks().pool("group-coordinator-background", threads);
+        this.groupMeters = new GroupMeters(node.clock());
+        this.groupWorkers = new MeasuredPool(background, threads, node.clock());
+        this.assignors = GroupCoordinator.assignors(config, policies.customAssignor());
+        this.groups = openGroups(controller, policies);
+
+        this.producerIds = openProducerIds(membership);
+        this.markers = new MarkerAppender(lookup, groups, node.clock());
+        this.transactions = openTransactions();
+
+        this.elections =
+                new CoordinatorElections(
+                        node.nodeId(), partitions, all(), node.metadata()::betweenImages);
+        replication.onLateLogs(elections::onServed);
+    }
+
+    private ShareStates shareStateClient(TaskQueue timers) {
+        return new ShareStateSender(
+                new ShareStateRoutes(
+                        node.nodeId(),
+                        node.interBrokerListener(),
+                        topicCreation,
+                        shares,
+                        node.peers(),
+                        node.clock(),
+                        timers,
+                        requestTimeoutMs));
+    }
+
+    private CoordinatorRuntime<GroupCoordinatorShard> openGroups(
+            ControllerClient controller, GroupPolicies policies) {
+        LiveConfig live = node.live();
+        var cluster =
+                new GroupCoordinator.Cluster(
+                        groupTopics,
+                        id -> ConsumerGroupConfig.of(live.current(), overrides(id)),
+                        id -> ConsumerGroupConfig.ofShareGroup(live.current(), overrides(id)),
+                        policies.describable(),
+                        shareStates,
+                        id -> StreamsGroupConfig.of(live.current(), overrides(id)),
+                        new InternalTopicCreation(
+                                groupWorkers,
+                                node.clock(),
+                                policies.creatable(),
+                                controller::createTopics,
+                                requestTimeoutMs));
+        return GroupCoordinator.open(
+                node.config(),
+                node.clock(),
+                node.tasks(),
+                node.environment().random(),
+                cluster,
+                assignors,
+                groupWorkers,
+                groupMeters);
+    }
+
+    /// The dynamic settings of a group, by name.
+    private Map<String, String> overrides(String groupId) {
+        return node.image().configs().of(ConfigResource.group(groupId));
+    }
+
+    /// Producer ids come from blocks that the controller allocates.
+    private ProducerIds openProducerIds(MembershipPart membership) {
+        return new ProducerIds(onBlock ->
+                membership
+                        .controller()
+                        .allocateProducerIds(
+                                node.nodeId(),
+                                membership.brokerEpoch(),
+                                response ->
+                                        onBlock.accept(
+                                                new ProducerIds.Block(
+                                                        ErrorCode.of(response.errorCode()),
+                                                        response.producerIdStart(),
+                                                        response.producerIdLen()))));
+    }
+
+    private CoordinatorRuntime<?> openTransactions() {
+        var markerSender =
+                new MarkerSender(
+                        node.nodeId(),
+                        node.interBrokerListener(),
+                        node::image,
+                        node.peers(),
+                        requestTimeoutMs,
+                        markers);
+        return TransactionCoordinator.open(
+                node.config(),
+                node.clock(),
+                node.tasks(),
+                new ClusterOfTransactions(
+                        node.metadata().cluster(), groups, producerIds, markerSender));
+    }
+
+    public CoordinatorRuntime<GroupCoordinatorShard> groups() {
+        return groups;
+    }
+
+    public CoordinatorRuntime<?> transactions() {
+        return transactions;
+    }
+
+    public ShareCoordinator shares() {
+        return shares;
+    }
+
+    /// One coordinator of each type.
+    public List<CoordinatorRuntime<?>> all() {
+        return List.of(groups, transactions, shares.runtime());
+    }
+
+    /// The client of the share coordinators, on this broker or on others.
+    public ShareStates shareStates() {
+        return shareStates;
+    }
+
+    /// The assignors of consumer groups, the default first.
+    public List<Assignor> assignors() {
+        return assignors;
+    }
+
+    /// Creates internal topics, and the topics that clients create by using them.
+    public TopicCreation topicCreation() {
+        return topicCreation;
+    }
+
+    public ProducerIds producerIds() {
+        return producerIds;
+    }
+
+    /// Appends transaction markers to the partitions on this broker.
+    public MarkerAppender markers() {
+        return markers;
+    }
+
+    /// Creates a client that queries the leaders of partitions for their end offsets.
+    ///
+    /// @param timeoutMs how long another broker may take to respond
+    public EndOffsets endOffsets(int timeoutMs) {
+        return new LeaderOffsets(
+                node.nodeId(),
+                node.interBrokerListener(),
+                node::image,
+                lookup,
+                node.peers(),
+                timeoutMs);
+    }
+
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        // A coordinator that is elected must already see the topics of that image.
+        return List.of(groupTopics, elections);
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        CoordinatorMetrics.addGroups(metrics, groups, groupMeters, groupWorkers, node.clock());
+        CoordinatorMetrics.addTransactions(metrics, transactions);
+        CoordinatorMetrics.addShares(metrics, shares);
+        CoordinatorMetrics.addPruning(metrics, partitions, shares.runtime()::partitionCount);
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        shutdown.step("the transaction coordinator", transactions::close);
+        shutdown.step("the group coordinator", groups::close);
+        shutdown.step("the share coordinator", shares.runtime()::close);
+        groupWorkers.close(WorkerPool.OTHERS_MS_MAX);
+    }
+}

@@ -1,0 +1,202 @@
+package dev.odradek.broker.metadata;
+
+import dev.odradek.base.disk.DirectoryLock;
+import dev.odradek.base.task.QueueLoad;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.QuorumSettings;
+import dev.odradek.controller.Controller;
+import dev.odradek.controller.spi.Quorum;
+import dev.odradek.log.PartitionLog;
+import dev.odradek.log.node.LockFile;
+import dev.odradek.metadata.SnapshotTrigger;
+import dev.odradek.raft.driver.MetadataQuorum;
+import dev.odradek.raft.driver.MetadataQuorumConfig;
+import dev.odradek.raft.driver.QuorumPeers;
+import dev.odradek.raft.store.MetadataStore;
+import dev.odradek.raft.store.PartitionMetadataLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's metadata on this node: its replica of the metadata log, and the image of the
+/// cluster that the rest of the node follows.
+public final class ClusterMetadata implements AutoCloseable {
+    private static final int QUEUE_CAPACITY = 1_000_000;
+
+    private final DirectoryLock lock;
+    private final MetadataQuorum quorum;
+    private final PartitionLog log;
+    private final TaskQueue queue;
+    private final QueueLoad load;
+    private final MetadataCache cluster = new MetadataCache();
+    private final MetadataPublisher publisher;
+    private final MeasuredListener follower;
+    private @Nullable Controller controller;
+
+    /// Decides whether this release can serve the node's directories, before anything is written.
+    @FunctionalInterface
+    public interface StorageCheck {
+        /// Throws if the node must not start.
+        ///
+        /// @param soleVoter whether this node is the only voter of the quorum
+        void run(BrokerConfig config, MetadataStore store, boolean soleVoter) throws IOException;
+    }
+
+    private ClusterMetadata(
+            DirectoryLock lock,
+            MetadataQuorum quorum,
+            PartitionLog log,
+            TaskQueue queue,
+            QueueLoad load,
+            Clock clock) {
+        this.lock = lock;
+        this.quorum = quorum;
+        this.log = log;
+        this.queue = queue;
+        this.load = load;
+        this.publisher = new MetadataPublisher(queue, cluster, quorum::highWatermark);
+        this.follower = new MeasuredListener(publisher, clock);
+    }
+
+    /// Takes the metadata directory for this process, until [#close()], and reads what it holds;
+    /// the quorum begins with [#start()].
+    ///
+    /// @param peers the way to the quorum's other replicas
+    /// @param onFailure told when the metadata directory is lost: the process must end
+    /// @throws LogDirectoryException when another process has the directory
+    public static ClusterMetadata open(
+            BrokerConfig config,
+            NodeEnvironment environment,
+            MetadataQuorumConfig settings,
+            QuorumPeers peers,
+            StorageCheck check,
+            Consumer<Throwable> onFailure)
+            throws IOException {
+        Path directory = config.metadataLogDir();
+        DirectoryLock lock =
+                LockFile.take(
+                        environment.disk(),
+                        directory,
+                        config.logDirs().contains(directory) ? "log.dirs" : "metadata.log.dir");
+        boolean opened = false;
+        try {
+            PartitionMetadataLog log = QuorumSetup.openLog(config, environment);
+            MetadataStore store = QuorumSetup.openStore(config, environment, log);
+            var quorum =
+                    new MetadataQuorum(
+                            settings,
+                            environment.clock(),
+                            environment.tasks(),
+                            store,
+                            peers,
+                            environment.random(),
+                            onFailure);
+            boolean soleVoter = quorum.voters().isOnly(settings.core().local().key());
+            check.run(config, store, soleVoter);
+            var load = new QueueLoad(environment.clock());
+            var metadata =
+                    new ClusterMetadata(
+                            lock,
+                            quorum,
+                            log.records(),
+                            environment.tasks().queue("metadata", QUEUE_CAPACITY, load),
+                            load,
+                            environment.clock());
+            if (!config.isController()) {
+                metadata.publisher.snapshots(metadata.snapshots(config, environment));
+            }
+            opened = true;
+            return metadata;
+        } finally {
+            if (!opened) {
+                lock.close();
+            }
+        }
+    }
+
+    /// Those of a node without a controller; a controller writes its own.
+    private ObserverSnapshots snapshots(BrokerConfig config, NodeEnvironment environment) {
+        var trigger =
+                new SnapshotTrigger(
+                        environment.clock(),
+                        config.get(QuorumSettings.METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS),
+                        config.get(QuorumSettings.METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS));
+        Quorum writer = Quorum.of(quorum);
+        return new ObserverSnapshots(trigger, image -> writer.writeSnapshot(image, _ -> {}));
+    }
+
+    /// This node has a controller, which follows the log as well. Before [#start()].
+    public void host(Controller own) {
+        controller = own;
+    }
+
+    public MetadataQuorum quorum() {
+        return quorum;
+    }
+
+    /// How busy the queue is on which the node follows the log.
+    public QueueLoad load() {
+        return load;
+    }
+
+    /// The metadata log, to look at.
+    public PartitionLog log() {
+        return log;
+    }
+
+    /// The cluster as this node knows it.
+    public MetadataCache cluster() {
+        return cluster;
+    }
+
+    /// Has the rest of the node follow the log.
+    public MetadataPublisher publisher() {
+        return publisher;
+    }
+
+    /// What is measured of it.
+    public MeasuredListener follower() {
+        return follower;
+    }
+
+    /// Runs `task` between two images.
+    public void betweenImages(Runnable task) {
+        queue.execute(task);
+    }
+
+    /// Completes when this node has applied all that it knows to be committed by now.
+    public CompletableFuture<Void> appliedAllCommitted() {
+        Controller own = controller;
+        long known = quorum.highWatermark() - 1;
+        return publisher.reached(
+                own != null && own.isActive() ? own.committedImage().provenance().offset() : known);
+    }
+
+    /// Begins to take part in the quorum, or to follow it.
+    public void start() {
+        if (controller != null) {
+            quorum.register(controller);
+        }
+        quorum.register(follower);
+        quorum.start();
+    }
+
+    /// No image is applied any more; the quorum and the controller go on.
+    public void stopFollowing() {
+        queue.close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            quorum.close();
+        } finally {
+            lock.close();
+        }
+    }
+}

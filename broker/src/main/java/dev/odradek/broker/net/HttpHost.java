@@ -1,0 +1,25 @@
+package dev.odradek.broker.net;
+
+import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.broker.net.tls.TlsEngines;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// A network that can serve HTTP on its control loop.
+///
+/// Threads: any.
+public interface HttpHost {
+    /// Serves `pages` at an address until the network closes.
+    ///
+    /// @param tls also serves HTTPS on the port; null for plain HTTP only
+    /// @return the bound port, which the system chooses if the address has port 0
+    /// @throws IOException when the address cannot be bound
+    int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
+            throws IOException;
+
+    /// Runs a task about once a second on the loop that serves the pages.
+    ///
+    /// @param task must not block, throw or take a partition's lock
+    void everySecond(Runnable task);
+}

@@ -1,0 +1,91 @@
+package dev.odradek.broker.node;
+
+import dev.odradek.base.task.QueueClosedException;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.metadata.BrokerLifecycle;
+import dev.odradek.controller.spi.ControllerContext;
+import dev.odradek.wire.Api;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.AllocateProducerIdsRequest;
+import dev.odradek.wire.message.AllocateProducerIdsResponse;
+import dev.odradek.wire.message.AlterPartitionRequest;
+import dev.odradek.wire.message.AlterPartitionResponse;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.AssignReplicasToDirsRequest;
+import dev.odradek.wire.message.AssignReplicasToDirsResponse;
+import dev.odradek.wire.message.BrokerHeartbeatRequest;
+import dev.odradek.wire.message.BrokerHeartbeatResponse;
+import dev.odradek.wire.message.BrokerRegistrationRequest;
+import dev.odradek.wire.message.BrokerRegistrationResponse;
+import dev.odradek.wire.message.ControllerRegistrationRequest;
+import dev.odradek.wire.message.ControllerRegistrationResponse;
+import dev.odradek.wire.message.CreateTopicsRequest;
+import dev.odradek.wire.message.CreateTopicsResponse;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this node asks of the active controller on its own behalf.
+public final class ControllerClient implements BrokerLifecycle.Controller {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.ControllerClient");
+
+    private final ControllerChannel channel;
+
+    public ControllerClient(ControllerChannel channel) {
+        this.channel = channel;
+    }
+
+    @Override
+    public void register(
+            BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> answer) {
+        send(Apis.BROKER_REGISTRATION, request, answer);
+    }
+
+    @Override
+    public void heartbeat(
+            BrokerHeartbeatRequest request, Consumer<BrokerHeartbeatResponse> answer) {
+        send(Apis.BROKER_HEARTBEAT, request, answer);
+    }
+
+    public void registerController(
+            ControllerRegistrationRequest request,
+            Consumer<ControllerRegistrationResponse> answer) {
+        send(Apis.CONTROLLER_REGISTRATION, request, answer);
+    }
+
+    public void assignReplicas(
+            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
+        send(Apis.ASSIGN_REPLICAS_TO_DIRS, request, answer);
+    }
+
+    public void alterPartitions(
+            AlterPartitionRequest request, Consumer<AlterPartitionResponse> answer) {
+        send(Apis.ALTER_PARTITION, request, answer);
+    }
+
+    public void createTopics(CreateTopicsRequest request, Consumer<CreateTopicsResponse> answer) {
+        send(Apis.CREATE_TOPICS, request, answer);
+    }
+
+    public void allocateProducerIds(
+            int brokerId, long brokerEpoch, Consumer<AllocateProducerIdsResponse> answer) {
+        var request = new AllocateProducerIdsRequest().brokerId(brokerId).brokerEpoch(brokerEpoch);
+        send(Apis.ALLOCATE_PRODUCER_IDS, request, answer);
+    }
+
+    private <Q extends Message, R extends Message> void send(
+            Api<Q, R> api, Q request, Consumer<R> answer) {
+        channel.send(
+                api,
+                ControllerContext.local(api.highestStableVersion()),
+                request,
+                response -> {
+                    try {
+                        answer.accept(response);
+                    } catch (QueueClosedException e) {
+                        log.debug("The node stops; nobody waits for {}", api, e);
+                    }
+                });
+    }
+}

@@ -1,0 +1,72 @@
+package dev.odradek.broker.node;
+
+import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.ThreadCounts;
+import dev.odradek.broker.dispatch.ListenerControl;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.metadata.ClusterMetadata;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.metadata.ClusterImage;
+import java.util.function.Consumer;
+
+/// The services that the parts of a node share. The node opens and closes them. A part passes on to
+/// its classes only the services that they use.
+///
+/// @param config the settings of the properties file
+/// @param live the settings including dynamic changes
+/// @param peers channels to other brokers
+/// @param lifecycleQueue owner of the node's registrations and heartbeats, and of their timers
+/// @param onStorageLost called when the metadata directory or the last log directory has failed;
+///   the process must exit at once
+public record NodeContext(
+        BrokerConfig config,
+        LiveConfig live,
+        NodeEnvironment environment,
+        String clusterId,
+        ClusterMetadata metadata,
+        ListenerControl listeners,
+        RequestDispatcher dispatcher,
+        PeerChannels peers,
+        ColdReads coldReads,
+        DirectoryStalls stalls,
+        TaskQueue lifecycleQueue,
+        NodeRegistrations registrations,
+        Consumer<Throwable> onStorageLost) {
+
+    public int nodeId() {
+        return config.nodeId();
+    }
+
+    public Clock clock() {
+        return environment.clock();
+    }
+
+    public Tasks tasks() {
+        return environment.tasks();
+    }
+
+    public ThreadCounts threads() {
+        return environment.threads(config);
+    }
+
+    /// Name of the listener that brokers use among themselves.
+    public String interBrokerListener() {
+        return config.listeners().interBroker();
+    }
+
+    /// The last image that this node has applied; any thread.
+    public ClusterImage image() {
+        return metadata.cluster().image();
+    }
+
+    /// Id of the active controller, or a negative number if none is known; any thread.
+    public int controllerId() {
+        return metadata.quorum().leader().leaderId();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.odradek.broker.node;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import java.util.List;
+
+/// One feature of a node. Its constructor builds it from the [NodeContext] and from other parts.
+/// The node then calls these methods on all parts, in the order in which it lists them:
+///
+/// ```
+/// subscribers(), handlers() -> [start] -> onStarted() -> stop() -> [network closes] -> close()
+/// ```
+///
+/// A part overrides only the methods that it needs.
+public interface NodePart {
+    /// Subscribers to the cluster's metadata, in the order in which they apply each image. They run
+    /// after those of earlier parts. Called once, before the node starts.
+    default List<MetadataPublisher.Subscriber> subscribers() {
+        return List.of();
+    }
+
+    /// Handlers of the APIs that this part serves. Dispatch, ApiVersions, authorization and request
+    /// metrics are derived from them. Called once, before the node starts.
+    default List<RequestHandler<?, ?>> handlers() {
+        return List.of();
+    }
+
+    /// Registers the part's metrics. Called once, on any thread, when metrics are first read.
+    default void addMetrics(Metrics metrics) {}
+
+    /// Called when the node serves clients; never if the start fails.
+    default void onStarted() {}
+
+    /// Stops work that uses the network. Called after the last image was applied, before the
+    /// network closes.
+    default void stop() {}
+
+    /// Releases the part's queues and pools. Called after the network has closed and before the
+    /// logs close, also if the start failed.
+    default void close(Shutdown shutdown) {}
+
+    /// Runs the steps of a shutdown that may wait for a disk.
+    @FunctionalInterface
+    interface Shutdown {
+        /// Runs a step until it ends, or until a directory has been stalled for too long.
+        ///
+        /// @param what the step closes, for the log
+        void step(String what, Runnable step);
+    }
+
+    /// A part that only subscribes to the cluster's metadata.
+    static NodePart subscribing(MetadataPublisher.Subscriber... subscribers) {
+        return new NodePart() {
+            @Override
+            public List<MetadataPublisher.Subscriber> subscribers() {
+                return List.of(subscribers);
+            }
+        };
+    }
+}

@@ -1,0 +1,101 @@
+package dev.odradek.broker.node;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.Listener;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.dispatch.ListenerControl;
+import dev.odradek.metadata.Feature;
+import dev.odradek.metadata.VersionRange;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.BrokerRegistrationRequest;
+import dev.odradek.wire.message.ControllerRegistrationRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// How a node describes itself to the cluster: where it is reached, and what it supports.
+public final class NodeRegistrations {
+    /// Name of the feature whose level the metadata quorum keeps.
+    public static final String KRAFT_VERSION = "kraft.version";
+
+    private static final short KRAFT_VERSION_MAX = 1;
+
+    private final BrokerConfig config;
+    private final ListenerControl listeners;
+    private final Map<String, VersionRange> features;
+    private final String clusterId;
+    private final Uuid incarnation;
+
+    /// @param incarnation tells this process from earlier ones of the same node
+    public NodeRegistrations(
+            BrokerConfig config, ListenerControl listeners, String clusterId, Uuid incarnation) {
+        this.config = config;
+        this.listeners = listeners;
+        this.features =
+                new LinkedHashMap<>(
+                        Feature.supported(
+                                config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE)));
+        features.putIfAbsent(KRAFT_VERSION, new VersionRange((short) 0, KRAFT_VERSION_MAX));
+        this.clusterId = clusterId;
+        this.incarnation = incarnation;
+    }
+
+    /// The features that this node supports, by name.
+    public Map<String, VersionRange> supportedFeatures() {
+        return features;
+    }
+
+    /// @param directories ids of the log directories that are online
+    /// @param previousEpoch the broker epoch of the last clean stop, -1 when there was none
+    BrokerRegistrationRequest broker(List<Uuid> directories, long previousEpoch) {
+        var request =
+                new BrokerRegistrationRequest()
+                        .brokerId(config.nodeId())
+                        .clusterId(clusterId)
+                        .incarnationId(incarnation)
+                        .rack(config.get(NodeSettings.BROKER_RACK))
+                        .logDirs(new ArrayList<>(directories))
+                        .previousBrokerEpoch(previousEpoch);
+        for (Listener listener :
+                AdvertisedListeners.resolve(config.listeners().advertisedBroker(), listeners)) {
+            request.listeners()
+                    .add(
+                            new BrokerRegistrationRequest.Listener()
+                                    .name(listener.name())
+                                    .host(String.valueOf(listener.host()))
+                                    .port(listener.port())
+                                    .securityProtocol(listener.protocol().id()));
+        }
+        features.forEach((name, range) ->
+                request.features()
+                        .add(
+                                new BrokerRegistrationRequest.Feature()
+                                        .name(name)
+                                        .minSupportedVersion(range.min())
+                                        .maxSupportedVersion(range.max())));
+        return request;
+    }
+
+    public ControllerRegistrationRequest controller() {
+        var request = new ControllerRegistrationRequest();
+        for (Listener listener :
+                AdvertisedListeners.resolve(config.listeners().advertisedController(), listeners)) {
+            request.listeners()
+                    .add(
+                            new ControllerRegistrationRequest.Listener()
+                                    .name(listener.name())
+                                    .host(String.valueOf(listener.host()))
+                                    .port(listener.port())
+                                    .securityProtocol(listener.protocol().id()));
+        }
+        features.forEach((name, range) ->
+                request.features()
+                        .add(
+                                new ControllerRegistrationRequest.Feature()
+                                        .name(name)
+                                        .minSupportedVersion(range.min())
+                                        .maxSupportedVersion(range.max())));
+        return request;
+    }
+}

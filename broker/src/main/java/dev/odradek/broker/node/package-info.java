@@ -1,0 +1,10 @@
+/// The frame in which the parts of a node assemble themselves: [dev.odradek.broker.node.NodePart]
+/// is the interface of a part, and [dev.odradek.broker.node.NodeContext] holds the services that
+/// all parts share. The node's membership in the cluster is here too, since most parts need it.
+///
+/// Threads: parts are built by the thread that starts the node; afterwards each class names its
+/// owner.
+@NullMarked
+package dev.odradek.broker.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package dev.odradek.broker.replica;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.NetworkSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.fetch.FetchSessions;
+import dev.odradek.broker.fetch.WaitingMetrics;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.DirectoryPools;
+import dev.odradek.broker.partition.metrics.TrafficMetrics;
+import io.netty.buffer.PooledByteBufAllocator;
+
+/// Appends to and reads from the partitions on this broker for requests, and owns the workers for
+/// request work that must not run on an event loop.
+public final class PartitionIoPart implements NodePart {
+    /// Kafka's `min.incremental.fetch.session.eviction.ms`, which is not configurable.
+    private static final long SESSION_EVICTION_MS = 120_000;
+
+    /// Upper bound on the wait time that a fetch can request.
+    private static final long FETCH_WAIT_MS_MAX = 5 * 60_000;
+
+    private final BrokerMeters meters;
+    private final DirectoryPools directoryPools;
+    private final WorkerPool requestWorkers;
+    private final BatchAppender appender;
+    private final FetchService.Limits fetchLimits;
+    private final FetchService fetches;
+
+    public PartitionIoPart(NodeContext node, ReplicationPart replicas) {
+        BrokerConfig config = node.config();
+        LiveConfig live = node.live();
+        int threads = node.threads().blockingHandlerWork();
+        this.meters = replicas.meters();
+        this.directoryPools = new DirectoryPools(node.tasks(), threads);
+        this.requestWorkers = node.tasks().pool("request-worker", threads);
+        this.appender =
+                new BatchAppender(
+                        node.clock(),
+                        PooledByteBufAllocator.DEFAULT,
+                        () -> live.current().get(OwnSettings.PRODUCE_RECORDS_CHECKED));
+        this.fetchLimits =
+                new FetchService.Limits(
+                        config.get(NetworkSettings.FETCH_MAX_BYTES), FETCH_WAIT_MS_MAX);
+        Replication replication = replicas.replication();
+        this.fetches =
+                new FetchService(
+                        replicas.lookup(),
+                        replication.selector(
+                                config.get(ReplicationSettings.REPLICA_SELECTOR_CLASS)),
+                        replication.leaderThrottle(),
+                        new FetchSessions(
+                                config.get(
+                                        NetworkSettings.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS),
+                                SESSION_EVICTION_MS,
+                                node.environment().random()),
+                        node.coldReads(),
+                        node.clock(),
+                        fetchLimits);
+    }
+
+    public BatchAppender appender() {
+        return appender;
+    }
+
+    public FetchService fetches() {
+        return fetches;
+    }
+
+    public FetchService.Limits fetchLimits() {
+        return fetchLimits;
+    }
+
+    /// Workers for requests that wait for a log directory.
+    public DirectoryPools directoryPools() {
+        return directoryPools;
+    }
+
+    /// Workers for slow requests that need no disk.
+    public WorkerPool requestWorkers() {
+        return requestWorkers;
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        TrafficMetrics.addConversions(metrics, appender);
+        WaitingMetrics.add(metrics, meters, fetches);
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        shutdown.step("the directories' request workers", directoryPools::close);
+        shutdown.step("the request workers", requestWorkers::close);
+    }
+}

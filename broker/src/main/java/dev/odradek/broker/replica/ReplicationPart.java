@@ -1,0 +1,182 @@
+package dev.odradek.broker.replica;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.metadata.BrokerLifecycle;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.DirectoryStalls;
+import dev.odradek.broker.node.MembershipPart;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.BrokerMeters;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.partition.metrics.PartitionGauges;
+import dev.odradek.broker.partition.metrics.TrafficMetrics;
+import dev.odradek.broker.replica.local.CordonedDirectories;
+import dev.odradek.broker.replica.local.DirectoryAssignments;
+import dev.odradek.broker.replica.local.DirectoryHandover;
+import dev.odradek.broker.replica.local.DirectoryMoves;
+import dev.odradek.broker.replica.local.HostedPartitions;
+import dev.odradek.broker.replica.local.LogDirFailureHandler;
+import dev.odradek.broker.replica.local.LogsPart;
+import dev.odradek.broker.replica.local.ReplicaApplier;
+import dev.odradek.broker.replica.local.SelfFencing;
+import dev.odradek.broker.replica.local.SpaceReview;
+import dev.odradek.broker.replica.local.TopicConfigChanges;
+import dev.odradek.broker.replica.local.TopicLogs;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.TopicPartition;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The replicas on this broker: creates and deletes them as the metadata demands, copies records
+/// from their leaders, and hands them over when a log directory fills up, stalls or fails.
+public final class ReplicationPart implements NodePart {
+    private static final int QUEUE_CAPACITY = 100_000;
+
+    private final NodeContext node;
+    private final LogsPart logs;
+    private final BrokerLifecycle lifecycle;
+    private final Partitions partitions = new Partitions();
+    private final PartitionLookup lookup;
+    private final TaskQueue queue;
+    private final Replication replication;
+    private final DirectoryAssignments assignments;
+    private final ReplicaApplier replicas;
+    private final SpaceReview spaceReview;
+
+    public ReplicationPart(NodeContext node, LogsPart logs, MembershipPart membership) {
+        this.node = node;
+        this.logs = logs;
+        this.lifecycle = membership.lifecycle();
+        this.lookup = new HostedPartitions(node.nodeId(), node.metadata().cluster(), partitions);
+        this.queue = node.tasks().queue("replication", QUEUE_CAPACITY);
+        this.replication = ReplicationSetup.open(node, queue, partitions, membership);
+        this.assignments =
+                new DirectoryAssignments(
+                        node.nodeId(),
+                        node.lifecycleQueue(),
+                        membership.controller()::assignReplicas,
+                        lifecycle::brokerEpoch);
+        LogDirectories directories = logs.directories();
+        directories.moves().host(new DirectoryMoves(partitions, assignments));
+        var handover =
+                new DirectoryHandover(
+                        node.nodeId(),
+                        directories,
+                        partitions,
+                        assignments,
+                        replication.replicator(),
+                        new DirectoryHandover.StallPolicy(
+                                DirectoryStalls.timeoutMs(node.config()),
+                                node.config().metadataLogDir().toAbsolutePath()));
+        this.replicas =
+                new ReplicaApplier(
+                        replication.context(),
+                        handover,
+                        directories,
+                        partitions,
+                        (image, topic) -> TopicLogs.of(node.live().topic(image, topic)),
+                        assignments,
+                        lifecycle::brokerEpoch);
+        this.spaceReview = new SpaceReview(queue, node.metadata(), replicas, handover);
+        directories.listen(new LogDirFailureHandler(node, replicas, lifecycle));
+    }
+
+    /// The partitions with a replica on this broker.
+    public Partitions partitions() {
+        return partitions;
+    }
+
+    /// Finds a partition of a request, or the error to return for it.
+    public PartitionLookup lookup() {
+        return lookup;
+    }
+
+    public LogDirectories logs() {
+        return logs.directories();
+    }
+
+    public BrokerMeters meters() {
+        return replication.context().meters();
+    }
+
+    /// Runs short tasks and timers until this part closes.
+    public TaskQueue queue() {
+        return queue;
+    }
+
+    Replication replication() {
+        return replication;
+    }
+
+    /// Adds a listener for partitions whose logs were created late, after a lack of space. It runs
+    /// on the metadata queue. Call before the node starts.
+    public void onLateLogs(Consumer<Collection<TopicPartition>> listener) {
+        spaceReview.subscribe(listener);
+    }
+
+    /// Sets aside the logs of topics that were deleted while the broker was down, and starts the
+    /// background work that needs the settings of all topics.
+    public void onFirstImage(ClusterImage first) {
+        node.metadata()
+                .betweenImages(() -> {
+                    replicas.setStraysAside(first);
+                    logs.startCleanup();
+                });
+        spaceReview.begin();
+    }
+
+    /// Whether each partition on this broker has a leader.
+    public boolean allHaveLeaders() {
+        return partitions.all().stream()
+                .noneMatch(each -> each.leadership().leaderId() == PartitionRegistration.NO_LEADER);
+    }
+
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        // The replicas come last. They create logs, which must avoid cordoned directories, and the
+        // minimum ISR must be known before the ISR is.
+        return List.of(
+                new CordonedDirectories(node.live(), logs(), lifecycle::directoriesCordoned),
+                replication::onImage,
+                new TopicConfigChanges(node.live(), replicas),
+                replicas);
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        metrics.gauge(
+                "kafka.server:type=AssignmentsManager,name=QueuedReplicaToDirAssignments",
+                assignments::waiting);
+        TrafficMetrics.add(metrics, meters());
+        FetcherMetrics.add(metrics, replication.fetchers(), logs());
+        PartitionGauges.add(
+                metrics,
+                partitions,
+                meters(),
+                replicas::offlineReplicas,
+                node.clock(),
+                () -> node.config().get(TransactionSettings.TRANSACTION_MAX_TIMEOUT_MS));
+    }
+
+    @Override
+    public void onStarted() {
+        node.stalls().subscribe(new SelfFencing(node, lifecycle, partitions)::onSample);
+    }
+
+    @Override
+    public void stop() {
+        replication.close();
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        queue.close();
+    }
+}

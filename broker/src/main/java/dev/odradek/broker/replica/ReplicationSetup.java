@@ -1,0 +1,58 @@
+package dev.odradek.broker.replica;
+
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.table.EntityQuotaSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.node.MembershipPart;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.broker.peer.VersionCap;
+
+/// Replication by a broker's settings, as they are at first and as they change.
+final class ReplicationSetup {
+    private static final String PURPOSE = "replica-fetcher";
+
+    private ReplicationSetup() {}
+
+    /// @param queue closed by the caller, after the result
+    static Replication open(
+            NodeContext node, TaskQueue queue, Partitions partitions, MembershipPart membership) {
+        LiveConfig live = node.live();
+        BrokerConfig config = live.current();
+        var replication =
+                new Replication(
+                        fetchers(config),
+                        limits(live),
+                        node.clock(),
+                        queue,
+                        partitions,
+                        config.listeners().interBroker(),
+                        address -> node.peers().open(PURPOSE, address, VersionCap.STABLE),
+                        membership.controller()::alterPartitions,
+                        membership::brokerEpoch);
+        live.onChange(changed ->
+                replication.fetchers(changed.get(ReplicationSettings.NUM_REPLICA_FETCHERS)));
+        return replication;
+    }
+
+    private static FetcherSettings fetchers(BrokerConfig config) {
+        return new FetcherSettings(
+                config.nodeId(),
+                config.get(ReplicationSettings.NUM_REPLICA_FETCHERS),
+                config.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS),
+                config.get(ReplicationSettings.REPLICA_FETCH_MIN_BYTES),
+                config.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES),
+                config.get(ReplicationSettings.REPLICA_FETCH_MAX_BYTES),
+                config.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS),
+                config.get(ReplicationSettings.REPLICA_SOCKET_TIMEOUT_MS));
+    }
+
+    private static ReplicaLimits limits(LiveConfig live) {
+        return new ReplicaLimits(
+                () -> live.current().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS),
+                () -> live.current().get(EntityQuotaSettings.LEADER_REPLICATION_THROTTLED_RATE),
+                () -> live.current().get(EntityQuotaSettings.FOLLOWER_REPLICATION_THROTTLED_RATE));
+    }
+}

@@ -1,0 +1,118 @@
+package dev.odradek.broker.replica.local;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.table.CleanerSettings;
+import dev.odradek.broker.config.table.EntityQuotaSettings;
+import dev.odradek.broker.config.table.LogSettings;
+import dev.odradek.broker.config.table.NodeSettings;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.config.table.ReplicationSettings;
+import dev.odradek.broker.config.table.TransactionSettings;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.log.compact.CleanerLimits;
+import dev.odradek.log.node.FlushWindow;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.log.node.LogDirectorySettings;
+import dev.odradek.log.producer.ProducerSettings;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+
+/// The log directories by a broker's settings, as they are at first and as they change.
+final class LogSetup {
+    private LogSetup() {}
+
+    /// Loads the logs, which are read-only until [LogDirectories#markInUse].
+    ///
+    /// @param unusable log directories that cannot be used, with the reason
+    static LogDirectories open(
+            LiveConfig live,
+            NodeEnvironment environment,
+            String clusterId,
+            Map<Path, String> unusable) {
+        BrokerConfig config = live.current();
+        var producers = ProducerSettings.defaults();
+        change(producers, config);
+        live.onChange(changed -> change(producers, changed));
+        LogDirectories logs =
+                LogDirectories.load(
+                        environment.clock(),
+                        environment.tasks(),
+                        environment.handles(),
+                        environment.random(),
+                        settings(config, clusterId, producers),
+                        // What topics set themselves is applied with the first image.
+                        _ -> TopicLogs.of(TopicConfig.of(config, Map.of())),
+                        unusable,
+                        Set.of(config.metadataLogDir().toAbsolutePath()),
+                        environment.flushes());
+        limitMoves(logs, config);
+        live.onChange(changed -> limitMoves(logs, changed));
+        return logs;
+    }
+
+    /// Begins to delete and to compact old records: the settings of all topics are known.
+    static void keepHouse(LogDirectories logs, LiveConfig live) {
+        logs.keepHouse();
+        logs.cleaner().start(cleanerLimits(live.current()));
+        live.onChange(changed -> logs.cleaner().start(cleanerLimits(changed)));
+    }
+
+    private static LogDirectorySettings settings(
+            BrokerConfig config, String clusterId, ProducerSettings producers) {
+        return new LogDirectorySettings(
+                config.logDirs(),
+                clusterId,
+                config.nodeId(),
+                config.get(LogSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR),
+                config.get(NodeSettings.NUM_IO_THREADS),
+                config.get(LogSettings.LOG_FLUSH_SCHEDULER_INTERVAL_MS),
+                config.get(LogSettings.LOG_FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS),
+                config.get(LogSettings.LOG_FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS),
+                config.get(ReplicationSettings.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS),
+                config.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS),
+                config.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
+                config.get(LogSettings.LOG_INITIAL_TASK_DELAY_MS),
+                flushWindow(config),
+                config.get(OwnSettings.RECOVERY_TRUSTS_PAGE_CACHE),
+                producers);
+    }
+
+    /// An operator who names a window, or has appends wait for it, relies on its length.
+    static FlushWindow flushWindow(BrokerConfig config) {
+        long lengthMs = config.get(OwnSettings.FLUSH_WINDOW_MS);
+        boolean slowsAppends = config.get(OwnSettings.FLUSH_WINDOW_SLOWS_APPENDS);
+        return slowsAppends || config.isSet(OwnSettings.FLUSH_WINDOW_MS)
+                ? new FlushWindow(lengthMs, slowsAppends)
+                : FlushWindow.adaptive(lengthMs);
+    }
+
+    private static void change(ProducerSettings producers, BrokerConfig config) {
+        producers.change(
+                config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
+                config.get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE));
+    }
+
+    private static void limitMoves(LogDirectories logs, BrokerConfig config) {
+        Integer threads = config.get(LogSettings.NUM_REPLICA_ALTER_LOG_DIRS_THREADS);
+        logs.moves()
+                .limits(
+                        threads == null ? config.logDirs().size() : threads,
+                        config.get(
+                                EntityQuotaSettings
+                                        .REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND));
+    }
+
+    private static CleanerLimits cleanerLimits(BrokerConfig config) {
+        return new CleanerLimits(
+                config.get(CleanerSettings.LOG_CLEANER_ENABLE),
+                config.get(CleanerSettings.LOG_CLEANER_THREADS),
+                config.get(CleanerSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE),
+                config.get(CleanerSettings.LOG_CLEANER_IO_BUFFER_LOAD_FACTOR),
+                config.get(CleanerSettings.LOG_CLEANER_IO_BUFFER_SIZE),
+                config.get(CleanerSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND),
+                config.get(CleanerSettings.LOG_CLEANER_BACKOFF_MS));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.odradek.broker.replica.local;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.metrics.LogGauges;
+import dev.odradek.log.node.LogDirectories;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// The log directories of a broker. All other parts may write to them until they close, so the logs
+/// close separately and last, in [#closeLogs].
+public final class LogsPart implements NodePart {
+    private final LiveConfig live;
+    private final LogDirectories directories;
+
+    /// Loads the logs, which are read-only until the first image.
+    ///
+    /// @param unusable log directories that cannot be used, with the reason
+    public LogsPart(NodeContext node, Map<Path, String> unusable) {
+        this.live = node.live();
+        this.directories = LogSetup.open(live, node.environment(), node.clusterId(), unusable);
+    }
+
+    public LogDirectories directories() {
+        return directories;
+    }
+
+    /// Starts retention and compaction. Call once the settings of all topics are applied.
+    public void startCleanup() {
+        LogSetup.keepHouse(directories, live);
+    }
+
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        // Not earlier: a start that fails before the first image keeps the clean-shutdown markers.
+        return List.of((_, _) -> directories.markInUse());
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        LogGauges.add(metrics, directories);
+    }
+
+    /// Flushes the logs and marks the shutdown as clean. The logs of a broker that never registered
+    /// stay as its last run left them.
+    public void closeLogs(long brokerEpoch) {
+        directories.close(brokerEpoch);
+    }
+}

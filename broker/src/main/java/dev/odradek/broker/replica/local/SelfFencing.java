@@ -1,0 +1,135 @@
+package dev.odradek.broker.replica.local;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.disk.DiskActivity;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.metadata.BrokerLifecycle;
+import dev.odradek.broker.node.DirectoryStalls;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.partition.Partitions;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.PartitionRegistration;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes the whole broker out of the cluster during a stall that it cannot hand over partition by
+/// partition: that of the metadata directory, without which it does not learn of new leaders, or
+/// any stall below `metadata.version` 3.7-IV2.
+///
+/// ```
+///            stalled for log.dir.failure.timeout.ms, and other brokers can take over
+///   serving ------------------------------------------------------------------------> fenced
+///           <------------------------------------------------------------------------
+///            the disk responds, and the broker has read its own fencing
+/// ```
+///
+/// While fenced it has no client connections, so it neither acknowledges a late write nor hands out
+/// stale metadata. It does not exit: a stall of shared storage would stop every broker for good.
+@OwnedBy("the disk-watchdog queue")
+public final class SelfFencing {
+    private static final Logger log = LoggerFactory.getLogger(SelfFencing.class);
+
+    private final NodeContext node;
+    private final int brokerId;
+    private final long timeoutMs;
+    private final BrokerLifecycle lifecycle;
+    private final Partitions partitions;
+    private final Set<Path> causes = new HashSet<>();
+    // Tells the end of one fencing from that of an earlier one.
+    private int fencings;
+
+    public SelfFencing(NodeContext node, BrokerLifecycle lifecycle, Partitions partitions) {
+        this.node = node;
+        this.brokerId = node.nodeId();
+        this.timeoutMs = DirectoryStalls.timeoutMs(node.config());
+        this.lifecycle = lifecycle;
+        this.partitions = partitions;
+    }
+
+    /// Called for each sample of a stall and at its end, once the broker serves clients.
+    public void onSample(DiskActivity directory) {
+        Path path = directory.directory();
+        if (directory.stall() == null) {
+            if (causes.remove(path) && causes.isEmpty()) {
+                rejoinOnceCaughtUp();
+            }
+        } else if (directory.stalledMs() >= timeoutMs
+                && !causes.contains(path)
+                && shouldFence(directory)) {
+            causes.add(path);
+            fence(path);
+        }
+    }
+
+    private boolean shouldFence(DiskActivity directory) {
+        ClusterImage image = node.image();
+        if (directory.equals(node.stalls().metadata())) {
+            List<PartitionRegistration> inSync = inSync(image, partitions.all().stream().toList());
+            return inSync.isEmpty()
+                    ? image.brokers().values().stream()
+                            .anyMatch(other -> other.id() != brokerId && other.isActive())
+                    : inSync.stream().anyMatch(each -> each.isr().size() > 1);
+        }
+        if (image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported()) {
+            return false;
+        }
+        List<Partition> there =
+                partitions.all().stream()
+                        .filter(each ->
+                                directory.directory().equals(each.log().directory().getParent()))
+                        .toList();
+        return inSync(image, there).stream().anyMatch(each -> each.isr().size() > 1);
+    }
+
+    /// The registrations of those partitions whose ISR contains this broker.
+    private List<PartitionRegistration> inSync(ClusterImage image, List<Partition> hosted) {
+        return hosted.stream()
+                .map(Partition::topicPartition)
+                .flatMap(id ->
+                        Stream.ofNullable(image.topics().partition(id.topic(), id.partition())))
+                .filter(each -> each.isr().contains(brokerId))
+                .toList();
+    }
+
+    private void fence(Path cause) {
+        fencings++;
+        lifecycle.wantFence(true);
+        node.listeners().suspend(ListenerRole.BROKER);
+        log.error(
+                "Broker {} fences itself and disconnects its clients, because {} has been stalled for"
+                        + " {} ms (log.dir.failure.timeout.ms). Other brokers take over; it rejoins"
+                        + " when the disk responds",
+                brokerId,
+                cause,
+                timeoutMs);
+    }
+
+    private void rejoinOnceCaughtUp() {
+        int fencing = fencings;
+        var _ =
+                node.metadata()
+                        .publisher()
+                        .shows(this::isFenced)
+                        .thenRunAsync(() -> rejoin(fencing), node.stalls().queue()::execute);
+    }
+
+    private boolean isFenced(ClusterImage image) {
+        BrokerRegistration own = image.broker(brokerId);
+        return own == null || own.fenced();
+    }
+
+    private void rejoin(int fencing) {
+        if (fencing == fencings) {
+            node.listeners().serve(ListenerRole.BROKER);
+            lifecycle.wantFence(false);
+            log.info("Broker {} has caught up after the stall and rejoins the cluster", brokerId);
+        }
+    }
+}

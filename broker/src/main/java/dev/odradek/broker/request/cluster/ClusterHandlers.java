@@ -1,0 +1,28 @@
+package dev.odradek.broker.request.cluster;
+
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.forward.EnvelopeHandler;
+import dev.odradek.broker.forward.QuorumHandlers;
+import dev.odradek.broker.node.ControllerChannels;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.security.assembly.NodePrincipals;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The handlers that every node has for the cluster itself: the metadata quorum, forwarded
+/// requests, and the description of the cluster.
+public record ClusterHandlers(
+        NodeContext node, ControllerChannels controller, NodePrincipals principals)
+        implements NodePart {
+
+    @Override
+    public List<RequestHandler<?, ?>> handlers() {
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>();
+        handlers.add(new EnvelopeHandler(node.dispatcher(), principals::clients));
+        handlers.addAll(
+                QuorumHandlers.of(node.metadata().quorum().requests(), controller.active()));
+        handlers.add(new DescribeClusterHandler(node.clusterId(), node::image, node::controllerId));
+        return handlers;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.odradek.broker.request.cluster;
+
+import dev.odradek.broker.dispatch.LargeResponses;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.RequestQuotas;
+import dev.odradek.broker.forward.ControllerHandlers;
+import dev.odradek.broker.node.ControllerChannels;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.node.NodeRegistrations;
+import dev.odradek.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Completes the handlers of all other parts, and installs them in the node's dispatcher.
+public final class DispatchPart implements NodePart {
+    private final NodeContext node;
+    private final ControllerChannels controller;
+    private final LargeResponses largeResponses;
+
+    public DispatchPart(NodeContext node, ControllerChannels controller) {
+        this.node = node;
+        this.controller = controller;
+        this.largeResponses =
+                new LargeResponses(node.tasks(), node.threads().handlerWork(), node.clock());
+    }
+
+    /// Adds forwarding for each API of the controller that no part serves, and ApiVersions, which
+    /// advertises the result.
+    public List<RequestHandler<?, ?>> complete(List<RequestHandler<?, ?>> ofParts) {
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>(ofParts);
+        handlers.addAll(ControllerHandlers.of(ofParts, controller.settled(), controller.active()));
+        handlers.add(new ApiVersionsHandler(handlers, this::features));
+        return handlers;
+    }
+
+    private FeatureView features() {
+        List<FeatureView.Supported> supported = new ArrayList<>();
+        node.registrations()
+                .supportedFeatures()
+                .forEach((name, range) ->
+                        supported.add(new FeatureView.Supported(name, range.min(), range.max())));
+        ClusterImage image = node.image();
+        List<FeatureView.Finalized> finalized = new ArrayList<>();
+        image.features()
+                .finalizedLevels()
+                .forEach((name, level) -> finalized.add(new FeatureView.Finalized(name, level)));
+        // The quorum keeps this one, not the image.
+        short kraftVersion = node.metadata().quorum().kraftVersion();
+        finalized.add(new FeatureView.Finalized(NodeRegistrations.KRAFT_VERSION, kraftVersion));
+        return new FeatureView(supported, finalized, image.provenance().offset());
+    }
+
+    /// Call once, before the first connection is served.
+    public void install(List<RequestHandler<?, ?>> handlers, RequestQuotas quotas) {
+        node.dispatcher().install(handlers, quotas, largeResponses);
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        largeResponses.close();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.odradek.broker.request.config;
+
+import dev.odradek.base.task.WorkerPool;
+import dev.odradek.base.text.LoggerLevels;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.node.ControllerChannels;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.metadata.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The handlers that list, describe and alter configurations, and the thread that validates changes
+/// of broker settings.
+public final class ConfigHandlers implements NodePart {
+    private final NodeContext node;
+    private final ControllerChannel controller;
+    private final LoggerLevels loggers;
+    private final WorkerPool validation;
+
+    public ConfigHandlers(NodeContext node, ControllerChannels controller, LoggerLevels loggers) {
+        this.node = node;
+        this.controller = controller.settled();
+        this.loggers = loggers;
+        this.validation = node.tasks().pool("config-validation", 1);
+    }
+
+    @Override
+    public List<RequestHandler<?, ?>> handlers() {
+        Supplier<BrokerConfig> config = node.live()::current;
+        Supplier<ClusterImage> image = node::image;
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>();
+        handlers.add(new DescribeConfigsHandler(config, image, loggers));
+        handlers.add(
+                new BrokerConfigChangeHandler<>(
+                        new AlterConfigsHandler(config, image, controller), validation));
+        handlers.add(
+                new BrokerConfigChangeHandler<>(
+                        new IncrementalAlterConfigsHandler(config, image, loggers, controller),
+                        validation));
+        if (node.config().isBroker()) {
+            handlers.add(new ListConfigResourcesHandler(image));
+        }
+        return handlers;
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        validation.close(WorkerPool.OTHERS_MS_MAX);
+    }
+}

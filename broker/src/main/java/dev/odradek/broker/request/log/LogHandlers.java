@@ -1,0 +1,39 @@
+package dev.odradek.broker.request.log;
+
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.partition.DirectoryPools;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.replica.PartitionIoPart;
+import dev.odradek.broker.replica.ReplicationPart;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.broker.security.acl.Authorization;
+import dev.odradek.log.node.LogDirectories;
+import dev.odradek.wire.message.Apis;
+import java.util.List;
+
+/// The handlers that read, describe, truncate and move the logs on a broker.
+public record LogHandlers(
+        NodeContext node,
+        ReplicationPart replication,
+        PartitionIoPart io,
+        Authorization authorization)
+        implements NodePart {
+
+    @Override
+    public List<RequestHandler<?, ?>> handlers() {
+        PartitionLookup lookup = replication.lookup();
+        LogDirectories logs = replication.logs();
+        DirectoryPools pools = io.directoryPools();
+        var leaders = new CurrentLeaders(node.metadata().cluster(), lookup);
+        return List.of(
+                new FetchHandler(io.fetches(), leaders, authorization.fetchRights(Apis.FETCH)),
+                new ListOffsetsHandler(lookup, pools),
+                new OffsetForLeaderEpochHandler(lookup),
+                new DeleteRecordsHandler(lookup, pools),
+                new DescribeProducersHandler(lookup, pools),
+                new AlterReplicaLogDirsHandler(logs.moves(), lookup, pools.ofAnyDirectory()),
+                new DescribeLogDirsHandler(logs, pools.ofAnyDirectory()));
+    }
+}

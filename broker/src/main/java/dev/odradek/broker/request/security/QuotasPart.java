@@ -1,0 +1,62 @@
+package dev.odradek.broker.request.security;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.table.QuotaSettings;
+import dev.odradek.broker.forward.ControllerChannel;
+import dev.odradek.broker.metadata.MetadataPublisher;
+import dev.odradek.broker.node.NodeContext;
+import dev.odradek.broker.node.NodePart;
+import dev.odradek.broker.security.assembly.SecurityPlugins;
+import dev.odradek.broker.security.quota.AskedQuotas;
+import dev.odradek.broker.security.quota.ClientQuotas;
+import dev.odradek.broker.security.quota.QuotaGauges;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The client quotas of a node, from the cluster's metadata or from a custom quota callback.
+public final class QuotasPart implements NodePart {
+    private final Clock clock;
+    private final ClientQuotas quotas;
+
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the callback cannot be
+    ///   used
+    public QuotasPart(NodeContext node, SecurityPlugins plugins) {
+        this.clock = node.clock();
+        this.quotas = new ClientQuotas(clock, node.config(), callback(node, plugins));
+    }
+
+    private static @Nullable AskedQuotas callback(NodeContext node, SecurityPlugins plugins) {
+        if (node.config().get(QuotaSettings.CLIENT_QUOTA_CALLBACK_CLASS) == null) {
+            return null;
+        }
+        return new AskedQuotas(
+                plugins.quotas(node.config(), node.clusterId()),
+                node.clock(),
+                node.tasks().pool("quota", node.threads().blockingHandlerWork()));
+    }
+
+    public ClientQuotas quotas() {
+        return quotas;
+    }
+
+    /// Queries the callback, if there is one, before requests reach the controller in this process.
+    public ControllerChannel guard(ControllerChannel controller) {
+        return quotas.areAsked() ? new QuotaController(controller, quotas) : controller;
+    }
+
+    @Override
+    public List<MetadataPublisher.Subscriber> subscribers() {
+        return List.of(quotas::onImage);
+    }
+
+    @Override
+    public void addMetrics(Metrics metrics) {
+        QuotaGauges.add(metrics, quotas, clock);
+    }
+
+    @Override
+    public void close(Shutdown shutdown) {
+        quotas.close();
+    }
+}

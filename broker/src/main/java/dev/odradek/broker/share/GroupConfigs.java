@@ -1,0 +1,48 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.cache.BoundedCache;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.broker.metadata.LiveConfig;
+import dev.odradek.broker.metadata.MetadataCache;
+import dev.odradek.metadata.ConfigResource;
+import dev.odradek.metadata.ConfigsImage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of each share group, cached until a setting changes.
+final class GroupConfigs implements Function<String, ShareFetchConfig> {
+    private static final int GROUPS_MAX = 1_000;
+
+    private final LiveConfig live;
+    private final MetadataCache cluster;
+    private volatile @Nullable Known last;
+
+    private record Known(
+            BrokerConfig broker,
+            ConfigsImage image,
+            BoundedCache<String, ShareFetchConfig> groups) {}
+
+    GroupConfigs(LiveConfig live, MetadataCache cluster) {
+        this.live = live;
+        this.cluster = cluster;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a change makes another object
+    public ShareFetchConfig apply(String groupId) {
+        BrokerConfig broker = live.current();
+        ConfigsImage image = cluster.image().configs();
+        Known known = last;
+        if (known == null || known.broker() != broker || known.image() != image) {
+            known = new Known(broker, image, new BoundedCache<>(GROUPS_MAX));
+            last = known;
+        }
+        ShareFetchConfig config = known.groups().get(groupId);
+        if (config == null) {
+            config = ShareFetchConfig.of(broker, image.of(ConfigResource.group(groupId)));
+            known.groups().putIfAbsent(groupId, config);
+        }
+        return config;
+    }
+}

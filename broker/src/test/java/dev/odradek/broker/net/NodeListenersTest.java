@@ -1,0 +1,37 @@
+package dev.odradek.broker.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.net.listener.ListenerBinding;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NodeListenersTest {
+    @Test
+    void aListenerThatClientsShareWithBrokersIsNotPrivileged() {
+        assertThat(privileged("PLAINTEXT://:9092,CONTROLLER://:9093", "PLAINTEXT")).isEmpty();
+    }
+
+    @Test
+    void aListenerOfBrokersAloneIsPrivileged() {
+        assertThat(privileged("CLIENTS://:9092,BROKERS://:9094,CONTROLLER://:9093", "BROKERS"))
+                .containsExactly("BROKERS");
+    }
+
+    private static List<String> privileged(String listeners, String interBroker) {
+        var overrides =
+                List.of(
+                        "listeners=" + listeners,
+                        "inter.broker.listener.name=" + interBroker,
+                        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,"
+                                + "BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        var config = BrokerConfig.of(QuickStart.properties(Path.of("data"), overrides));
+        return NodeListeners.bindings(config).stream()
+                .filter(ListenerBinding::privileged)
+                .map(ListenerBinding::name)
+                .toList();
+    }
+}
