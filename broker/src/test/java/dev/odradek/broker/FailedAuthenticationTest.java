@@ -3,8 +3,8 @@ package dev.odradek.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.broker.net.AuthenticationLog;
-import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.wire.message.Apis;

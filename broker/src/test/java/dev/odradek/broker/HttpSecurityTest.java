@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.broker.net.AuthenticationLog;
-import dev.odradek.broker.net.CaughtLog;
 import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.message.Apis;

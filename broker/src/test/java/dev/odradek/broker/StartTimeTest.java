@@ -8,7 +8,7 @@ import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.NodeEnvironment;
-import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.net.NetworkServer;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.storage.NodeDirectories;

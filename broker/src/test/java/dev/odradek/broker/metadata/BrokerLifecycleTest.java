@@ -3,7 +3,7 @@ package dev.odradek.broker.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.net.CaughtLog;
+import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.raft.driver.CommittedBatch;

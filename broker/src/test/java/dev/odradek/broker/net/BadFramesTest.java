@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.fixture.KafkaBytes;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.BrokerHeartbeatResponse;

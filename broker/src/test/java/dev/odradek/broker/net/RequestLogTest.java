@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.ThreadTasks;
+import dev.odradek.broker.dispatch.ApiVersionsHandler;
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.FeatureView;
 import dev.odradek.broker.dispatch.LargeResponses;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
@@ -13,8 +15,6 @@ import dev.odradek.broker.dispatch.RequestQuotas;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.request.cluster.ApiVersionsHandler;
-import dev.odradek.broker.request.cluster.FeatureView;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;

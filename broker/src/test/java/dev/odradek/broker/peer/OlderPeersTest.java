@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.net.CaughtLog;
+import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;

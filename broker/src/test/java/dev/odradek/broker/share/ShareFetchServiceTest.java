@@ -15,7 +15,7 @@ import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.dispatch.FetchKey;
 import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.fetch.FetchService;
-import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;

@@ -1,5 +1,7 @@
 package dev.odradek.broker.request.cluster;
 
+import dev.odradek.broker.dispatch.ApiVersionsHandler;
+import dev.odradek.broker.dispatch.FeatureView;
 import dev.odradek.broker.dispatch.LargeResponses;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.dispatch.RequestQuotas;

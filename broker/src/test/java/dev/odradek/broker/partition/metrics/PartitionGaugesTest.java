@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.coordinator.CoordinatorMetrics;
-import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;

@@ -4,7 +4,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.BatchAppender.Result;
 import dev.odradek.broker.partition.Partition;

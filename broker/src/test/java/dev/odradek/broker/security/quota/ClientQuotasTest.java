@@ -12,7 +12,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestQuotas.Charge;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.metrics.MetricReader;
+import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.sim.SimClock;

@@ -8,7 +8,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.net.CaughtLog;
+import dev.odradek.broker.fixture.CaughtLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,9 @@
-package dev.odradek.broker.request.cluster;
+package dev.odradek.broker.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.dispatch.Answer;
-import dev.odradek.broker.dispatch.CaughtReply;
-import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
-import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.ServedVersions;
-import dev.odradek.broker.net.KafkaBytes;
+import dev.odradek.broker.fixture.KafkaBytes;
 import dev.odradek.broker.request.produce.ProduceHandler;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;

@@ -1,11 +1,5 @@
-package dev.odradek.broker.request.cluster;
+package dev.odradek.broker.dispatch;
 
-import dev.odradek.broker.dispatch.ClientSoftware;
-import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
-import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.ServedVersions;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ApiVersionsRequest;

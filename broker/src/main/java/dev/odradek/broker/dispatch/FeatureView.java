@@ -1,4 +1,4 @@
-package dev.odradek.broker.request.cluster;
+package dev.odradek.broker.dispatch;
 
 import java.util.List;
 
