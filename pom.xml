@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- In the order of the house, from the ground up: each imports only those above it in this list. -->
+  <!-- From the bottom up: each module uses only those before it. docs/architecture.md has the diagram. -->
   <modules>
     <module>base</module>
     <module>sim</module>
@@ -25,6 +25,19 @@
     <module>log</module>
     <module>raft</module>
     <module>groups</module>
+    <module>broker/parent</module>
+    <module>broker/config</module>
+    <module>broker/rpc</module>
+    <module>broker/security</module>
+    <module>broker/net</module>
+    <module>broker/cluster</module>
+    <module>broker/replication</module>
+    <module>broker/coordinator</module>
+    <module>broker/share</module>
+    <module>broker/monitoring</module>
+    <module>broker/request</module>
+    <module>broker/console</module>
+    <module>broker/plugin</module>
     <module>broker</module>
     <module>testing</module>
     <module>tools</module>
@@ -311,6 +324,12 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <profile>
+      <id>skip-tests</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><skipITs>true</skipITs></properties>
     </profile>
     <!-- Runs only the tests tagged `long`, which the default build excludes. -->
     <profile>

@@ -21,7 +21,7 @@ build_benchmarks() {
   mkdir -p "$target"
   if ! [ -e "$stamp" ] || [ -n "$(odradek_newer_source "$stamp")" ]; then
     touch "$stamp.part"
-    quietly "building the benchmarks" build -Dmaven.test.skip=true -pl benchmarks -am package
+    quietly "building the benchmarks" build -Dmaven.test.skip=true '-P!after-the-product' -pl benchmarks -am package
     mv "$stamp.part" "$stamp"
   fi
 }

@@ -61,7 +61,12 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
+              <!-- The broker's modules come with odradek-broker. -->
+              <ignoredUsedUndeclaredDependencies combine.children="append">
+                <dependency>dev.odradek:odradek-broker-*</dependency>
+              </ignoredUsedUndeclaredDependencies>
               <ignoredUnusedDeclaredDependencies combine.children="append">
+                <dependency>dev.odradek:odradek-broker</dependency>
                 <dependency>org.slf4j:slf4j-jdk14</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>

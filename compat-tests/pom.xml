@@ -47,6 +47,8 @@
               <!-- The log of the clients under test. -->
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>org.apache.logging.log4j:*</dependency>
+                <!-- See the profile after-the-product. -->
+                <dependency>dev.odradek:odradek-package</dependency>
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>
@@ -198,4 +200,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Makes a parallel build finish the product before it starts these tests. Nothing of it reaches the class path. With
+         -Dtest= this module runs on its own, against what was built before. -->
+    <profile>
+      <id>after-the-product</id>
+      <activation><property><name>!test</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.odradek</groupId><artifactId>odradek-package</artifactId><version>${project.version}</version>
+          <type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

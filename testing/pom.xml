@@ -64,7 +64,7 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <includeArtifactIds>odradek-broker</includeArtifactIds>
+              <includeArtifactIds>odradek-broker-plugin</includeArtifactIds>
               <includes>dev/odradek/broker/plugin/kafka/**</includes>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <markersDirectory>${project.build.directory}/unpacked/adapters</markersDirectory>
@@ -74,7 +74,7 @@
             <id>check-dependencies</id>
             <configuration>
               <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- By those adapters. -->
+                <!-- The broker's modules, and what those adapters use. -->
                 <dependency>dev.odradek:*</dependency>
               </ignoredUsedUndeclaredDependencies>
             </configuration>

@@ -184,6 +184,7 @@ record ArchitectureRules(String root) {
     List<ArchRule> all() {
         var rules = new ArrayList<ArchRule>();
         rules.addAll(directions());
+        rules.addAll(brokerDirections());
         rules.add(everyClassHasAnArea());
         rules.addAll(noCycles());
         rules.add(onlyStoreSeesTheLog());
@@ -217,6 +218,23 @@ record ArchitectureRules(String root) {
         return rules;
     }
 
+    private List<ArchRule> brokerDirections() {
+        var rules = new ArrayList<ArchRule>();
+        for (BrokerModule module : BrokerModule.values()) {
+            rules.add(
+                    noClasses()
+                            .that(resideIn(module.packages()))
+                            .should()
+                            .dependOnClassesThat(ours().and(not(resideIn(module.visible()))))
+                            .because(
+                                    "broker/"
+                                            + module.folder()
+                                            + " may use only the modules below it (BrokerModule): move the"
+                                            + " shared class down, or pass it in through an interface"));
+        }
+        return rules;
+    }
+
     private ArchRule everyClassHasAnArea() {
         var areas = new ArrayList<>(DIRECTIONS.keySet());
         return noClasses()
@@ -232,6 +250,7 @@ record ArchitectureRules(String root) {
         return List.of(
                 slices().matching(root + ".(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".broker.(*)..").should().beFreeOfCycles(),
+                slices().matching(root + ".broker.(*).(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".raft.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".controller.(*)..").should().beFreeOfCycles(),
                 slices().matching(root + ".groups.(*)..").should().beFreeOfCycles(),
@@ -425,6 +444,12 @@ record ArchitectureRules(String root) {
                         .because(
                                 "Apache Kafka is never on our class path: users' classes are reached"
                                         + " through broker.plugin"),
+                noClasses()
+                        .that(ours())
+                        .and(not(resideIn(List.of("broker.security.sasl.oauth"))))
+                        .should()
+                        .dependOnClassesThat(resideInAPackage("org.jose4j.."))
+                        .because("only a node that uses OAUTHBEARER should load it"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.plugin.log4j"))))

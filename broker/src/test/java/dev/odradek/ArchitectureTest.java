@@ -4,22 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.w3c.dom.Node;
 
 /// The house as `ArchitectureRules` draws it, and a planted house in which each wall is broken
 /// once.
 class ArchitectureTest {
     private static final String PLANTED = "dev.odradek.planted";
-    private static final JavaClasses HOUSE =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("dev.odradek");
+    private static final JavaClasses HOUSE = ProductClasses.in("dev.odradek");
 
     static Stream<ArchRule> rules() {
         return new ArchitectureRules("dev.odradek").all().stream();
@@ -44,6 +47,33 @@ class ArchitectureTest {
         }
     }
 
+    /// Maven must draw the same lines as the rules.
+    @ParameterizedTest
+    @EnumSource
+    void aBrokerModuleHasItsPackagesAndDeclaresItsDirections(BrokerModule module) throws Exception {
+        Path folder = Path.of(module.folder());
+        try (Stream<Path> packages =
+                Files.list(folder.resolve("src/main/java/dev/odradek/broker"))) {
+            assertThat(packages.map(each -> "broker." + each.getFileName()))
+                    .containsExactlyInAnyOrderElementsOf(module.packages());
+        }
+        var declared =
+                XPathFactory.newInstance()
+                        .newXPath()
+                        .evaluateExpression(
+                                "/project/dependencies/dependency[not(type)]/artifactId[starts-with(., 'odradek-broker-')]",
+                                DocumentBuilderFactory.newInstance()
+                                        .newDocumentBuilder()
+                                        .parse(folder.resolve("pom.xml").toFile()),
+                                XPathNodes.class);
+        assertThat(declared)
+                .extracting(Node::getTextContent)
+                .containsExactlyInAnyOrderElementsOf(
+                        module.uses().stream()
+                                .map(used -> "odradek-broker-" + used.folder())
+                                .toList());
+    }
+
     /// Each planted class, and what its refusal must name.
     static List<Planted> planted() {
         return List.of(
@@ -63,6 +93,7 @@ class ArchitectureTest {
                 new Planted("broker.fetch.UsesAPool", "base.task.Tasks"),
                 new Planted("broker.request.TouchesAChannel", "end at broker.net"),
                 new Planted("broker.request.There", "Cycle detected"),
+                new Planted("broker.fetch.Back", "broker/replication may use only"),
                 new Planted("surprise.Unheard", "ArchitectureRules.DIRECTIONS"));
     }
 

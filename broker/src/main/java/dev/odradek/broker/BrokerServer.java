@@ -14,7 +14,6 @@ import dev.odradek.broker.node.MembershipPart;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
-import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.replica.PartitionIoPart;

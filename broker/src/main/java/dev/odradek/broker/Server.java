@@ -22,7 +22,6 @@ import dev.odradek.broker.node.DirectoryStalls;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.NodeParts;
-import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.plugin.Plugins;
 import dev.odradek.broker.plugin.ReportedNode;

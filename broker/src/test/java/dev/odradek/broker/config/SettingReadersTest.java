@@ -8,8 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import dev.odradek.ProductClasses;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.Standing;
@@ -57,15 +56,13 @@ class SettingReadersTest {
                     "sasl|ssl|security|delegation|principal|auth|password|secret|policy\\.class|early\\.start");
 
     private static final JavaClasses CLASSES =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages(
-                            "dev.odradek.broker",
-                            "dev.odradek.controller",
-                            "dev.odradek.groups",
-                            "dev.odradek.log",
-                            "dev.odradek.metadata",
-                            "dev.odradek.raft");
+            ProductClasses.in(
+                    "dev.odradek.broker",
+                    "dev.odradek.controller",
+                    "dev.odradek.groups",
+                    "dev.odradek.log",
+                    "dev.odradek.metadata",
+                    "dev.odradek.raft");
 
     /// Names of the classes that act on each setting.
     private static final Map<Setting<?>, Set<String>> READERS = readers();

@@ -100,8 +100,7 @@ public enum ClientRelease {
         } else {
             Path folder = Home.clients().resolve(version).toAbsolutePath();
             if (!Files.isDirectory(folder)) {
-                Requirement.missing(
-                        "kafka-clients " + version, "mvn -pl compat-tests generate-test-resources");
+                Requirement.missing("kafka-clients " + version, "mvn package -DskipTests");
             }
             try (var jars = Files.newDirectoryStream(folder, "*.jar")) {
                 jars.forEach(paths::add);

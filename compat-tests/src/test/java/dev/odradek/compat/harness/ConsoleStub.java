@@ -8,7 +8,8 @@ import java.util.Map;
 /// The console's pages over a cluster that `console/stub.mjs` makes up: 10,000 topics, and all that
 /// can be wrong at once.
 public final class ConsoleStub implements AutoCloseable {
-    private static final String PAGES = "broker/target/classes/dev/odradek/broker/console/web";
+    private static final String PAGES =
+            "broker/console/target/classes/dev/odradek/broker/console/web";
 
     private final int port;
     private final Child process;

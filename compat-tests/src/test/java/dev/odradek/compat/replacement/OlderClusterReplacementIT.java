@@ -118,7 +118,7 @@ class OlderClusterReplacementIT {
     private static Cluster olderCluster(Shape.Voters voters) {
         Path jars = Home.olderKafka();
         if (!Files.isDirectory(jars)) {
-            Requirement.missing(jars.toString(), "mvn -pl compat-tests generate-test-resources");
+            Requirement.missing(jars.toString(), "mvn package -DskipTests");
         }
         // Compiling less saves most of the processor time of a short-lived Kafka node.
         List<String> kafkaOptions =

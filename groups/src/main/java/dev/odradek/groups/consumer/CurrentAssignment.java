@@ -1,6 +1,5 @@
 package dev.odradek.groups.consumer;
 
-import dev.odradek.groups.heartbeat.MemberEpochs;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,0 +1,258 @@
+package dev.odradek.broker.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.odradek.broker.config.file.ServerProperties;
+import dev.odradek.broker.config.setting.InvalidSettingException;
+import dev.odradek.wire.Principal;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a node says about its properties when it starts.
+public class StartTest {
+    @TempDir Path dir;
+
+    @Test
+    void aRangeIsNamedWithTheSettingAndTheValue() {
+        assertThatThrownBy(() -> with("num.network.threads", "0"))
+                .hasMessage(
+                        "Invalid value 0 for configuration num.network.threads: must be a 32-bit"
+                                + " integer, at least 1");
+    }
+
+    @Test
+    void anUnknownSettingIsAWarningWithWhatWasMeant() {
+        List<String> warnings = with("num.netwrok.threads", "4").startWarnings();
+
+        assertThat(warnings)
+                .containsExactly(
+                        "Unknown settings are ignored: num.netwrok.threads (did you mean"
+                                + " num.network.threads?)");
+    }
+
+    @Test
+    void nobodyGuessesAtWhatIsFarFromEverything() {
+        assertThat(with("my.own.thing", "4").startWarnings())
+                .containsExactly("Unknown settings are ignored: my.own.thing");
+    }
+
+    @Test
+    void settingsNotActedUponAreNamedInOneLineUnlessTheyAreDefaults() {
+        Map<String, String> properties = minimal();
+        properties.put("replica.lag.time.max.ms", "2000");
+        properties.put("share.coordinator.append.linger.ms", "5");
+        properties.put("replica.fetch.min.bytes", "1");
+
+        assertThat(BrokerConfig.of(properties).startWarnings())
+                .containsExactly(
+                        "Settings that are not acted upon yet: share.coordinator.append.linger.ms");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "remote.log.storage.system.enable=true",
+            })
+    void whatProtectsDataOrAccessRefusesTheStart(String property) {
+        int equals = property.indexOf('=');
+        assertThatThrownBy(
+                        () -> with(property.substring(0, equals), property.substring(equals + 1)))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("tiered storage is not supported yet. Keep Apache Kafka");
+    }
+
+    @Test
+    void theAuthorizerReadsSettingsThatTheBrokerDoesNotHave() {
+        Map<String, String> properties = minimal();
+        properties.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        properties.put("super.users", "User:admin; User:CN=node,O=org ;");
+        properties.put("allow.everyone.if.no.acl.found", "true");
+        BrokerConfig config = BrokerConfig.of(properties);
+
+        assertThat(config.startWarnings()).isEmpty();
+        assertThat(AuthorizerSettings.of(config))
+                .isEqualTo(
+                        new AuthorizerSettings(
+                                Set.of(
+                                        new Principal("User", "admin"),
+                                        new Principal("User", "CN=node,O=org")),
+                                true));
+    }
+
+    @Test
+    void aSuperUserWithoutATypeRefusesTheStart() {
+        Map<String, String> properties = minimal();
+        properties.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        properties.put("super.users", "admin");
+
+        assertThatThrownBy(() -> BrokerConfig.of(properties))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("Invalid value admin for configuration super.users")
+                .hasMessageContaining("User:alice");
+    }
+
+    /// As somebody leaves them in the file who turns encryption off.
+    @Test
+    void whatNoListenerUsesDoesNotMatter() {
+        Map<String, String> properties = minimal();
+        properties.put("ssl.keystore.location", "/not/there.jks");
+        properties.put("ssl.keystore.password", "secret");
+        properties.put("ssl.client.auth", "required");
+        properties.put("ssl.endpoint.identification.algorithm", "");
+        properties.put("sasl.enabled.mechanisms", "PLAIN");
+        properties.put("listener.name.plaintext.ssl.keystore.location", "/k");
+        properties.put("listener.name.plaintext.scram-sha-256.sasl.jaas.config", "secret");
+        properties.put("connections.max.reauth.ms", "1000");
+
+        assertThat(BrokerConfig.of(properties).startWarnings()).isEmpty();
+    }
+
+    @Test
+    void certificatesThatNobodyIsAskedForAreMissed() {
+        Map<String, String> properties = minimal();
+        properties.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT");
+        properties.put("ssl.client.auth", "required");
+        assertThat(BrokerConfig.of(properties).startWarnings())
+                .singleElement()
+                .asString()
+                .contains("set listener.name.plaintext.ssl.client.auth");
+
+        properties.put("listener.name.plaintext.ssl.client.auth", "required");
+        assertThat(BrokerConfig.of(properties).startWarnings()).isEmpty();
+    }
+
+    @Test
+    void aListenerThatTheRoleDoesNotUseMaySpeakAnything() {
+        Map<String, String> broker = only("broker", "PLAINTEXT://localhost:9092");
+        broker.put("controller.quorum.voters", "2@localhost:9093");
+        broker.put("controller.listener.names", "CONTROLLER,CTL_SSL");
+        broker.put(
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CTL_SSL:SASL_SSL");
+        assertThat(BrokerConfig.of(broker).startWarnings())
+                .containsExactly(
+                        "Only the first of controller.listener.names=CONTROLLER,CTL_SSL is used,"
+                                + " since process.roles is broker alone");
+
+        Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
+        controller.put("security.inter.broker.protocol", "SSL");
+        assertThat(BrokerConfig.of(controller).startWarnings()).isEmpty();
+        controller.remove("security.inter.broker.protocol");
+        controller.put("inter.broker.listener.name", "INTERNAL");
+        controller.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,INTERNAL:SASL_SSL");
+        assertThat(BrokerConfig.of(controller).startWarnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"create.topic.policy.class.name", "alter.config.policy.class.name"})
+    void aPolicyMattersOnControllersOnly(String setting) {
+        Map<String, String> broker = only("broker", "PLAINTEXT://localhost:9092");
+        broker.put("controller.quorum.voters", "2@localhost:9093");
+        broker.put(setting, "com.example.Policy");
+        assertThat(BrokerConfig.of(broker).startWarnings())
+                .containsExactly(setting + " is ignored: only controllers have a use for it");
+
+        Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
+        controller.put(setting, "com.example.Policy");
+        controller.put("my.words", "no");
+        assertThat(BrokerConfig.of(controller).startWarnings())
+                .containsExactly("Unknown settings are left to your classes: my.words");
+    }
+
+    private static Map<String, String> only(String role, String listener) {
+        Map<String, String> properties = minimal();
+        properties.put("process.roles", role);
+        properties.put("listeners", listener);
+        return properties;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileIsReadWithAMarkOfItsEncodingAndWithout(String encoding) throws IOException {
+        String text = "node.id=1\r\nbroker.rack=a\r\n";
+        for (String mark : List.of("", "\uFEFF")) {
+            Path file = Files.writeString(dir.resolve("p"), mark + text, Charset.forName(encoding));
+
+            assertThat(ServerProperties.load(file))
+                    .isEqualTo(Map.of("node.id", "1", "broker.rack", "a"));
+        }
+    }
+
+    @Test
+    void aDirectoryKeepsTheNameThatKafkaReads() throws IOException {
+        for (String mark : List.of("", "\uFEFF")) {
+            Path file = Files.writeString(dir.resolve("p"), mark + "#\nlog.dirs=/gr\u00F6\u00DFe");
+            var theirs = Utils.loadProps(file.toString());
+
+            assertThat(ServerProperties.load(file))
+                    .containsEntry("log.dirs", theirs.getProperty("log.dirs"));
+        }
+    }
+
+    @Test
+    void whatHoldsForAllListenersIsNamedWhenItIsSetForOne() {
+        Map<String, String> properties = minimal();
+        properties.put("listener.name.plaintext.num.network.threads", "8");
+        properties.put("listener.name.plaintext.num.io.threads", "8");
+        properties.put("listener.name.plaintext.max.connections", "9");
+
+        assertThat(BrokerConfig.of(properties).startWarnings())
+                .containsExactly(
+                        "Settings that hold for all listeners alike are ignored for one:"
+                                + " listener.name.plaintext.num.io.threads");
+    }
+
+    @Test
+    void valuesThatAreHardlyMeantAreNamed() {
+        Map<String, String> properties = minimal();
+        properties.put("log.dirs", "/a,/a");
+        properties.put("listener.name.plaintext.max.connections", "0");
+
+        assertThat(BrokerConfig.of(properties).startWarnings())
+                .containsExactly(
+                        "Nobody can connect, since listener.name.plaintext.max.connections=0",
+                        "An entry that comes twice counts once: log.dirs=/a,/a");
+    }
+
+    /// A character that no encoding has stands for one that the locale's does not have.
+    @ParameterizedTest
+    @ValueSource(strings = {"log.dirs", "log.dir", "metadata.log.dir"})
+    void aPathThatCannotBeSaysWhichSettingHasItAndWhatToDo(String setting) {
+        BrokerConfig config = with(setting, "/data/\uD800");
+
+        assertThatThrownBy(() -> List.of(config.logDirs(), config.metadataLogDir()))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("for configuration " + setting)
+                .hasMessageContaining("LC_ALL=C.UTF-8");
+    }
+
+    public static BrokerConfig with(String name, String value) {
+        Map<String, String> properties = minimal();
+        properties.put(name, value);
+        return BrokerConfig.of(properties);
+    }
+
+    public static Map<String, String> minimal() {
+        return new TreeMap<>(
+                Map.of(
+                        "process.roles", "broker,controller",
+                        "node.id", "1",
+                        "controller.quorum.voters", "1@localhost:9093",
+                        "listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
+                        "controller.listener.names", "CONTROLLER"));
+    }
+}

@@ -1,0 +1,126 @@
+package dev.odradek.broker.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.metrics.text.MetricsText;
+import dev.odradek.broker.net.http.HttpPages;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ConsoleTest {
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private boolean isReady;
+    private boolean takesAnybody = true;
+    private @Nullable MetricsText text = new MetricsText(new Metrics(), null, null);
+    private String answer = "";
+
+    private String get(String path, String... names) {
+        return ask(path, null, names);
+    }
+
+    private String ask(String path, @Nullable String authorization, String... names) {
+        var queue = tasks.queue("timer", 10);
+        var access = TestAccess.of(takesAnybody, clock, queue);
+        var console =
+                new Console(
+                        access,
+                        () -> isReady,
+                        () -> StorageHealth.HEALTHY,
+                        () -> text,
+                        () -> null,
+                        tasks.pool("m", 1),
+                        queue,
+                        100);
+        answer = "";
+        console.answer(
+                TestAccess.get(
+                        path,
+                        names.length == 0 ? Map.of() : Map.of("names", List.of(names)),
+                        authorization == null ? Map.of() : Map.of("authorization", authorization),
+                        InetAddress.getLoopbackAddress()),
+                new HttpPages.Reply() {
+                    @Override
+                    public void text(int status, String line) {
+                        answer += status + " " + line;
+                    }
+
+                    @Override
+                    public void askLogin(String line) {
+                        answer += "401 " + line;
+                    }
+
+                    @Override
+                    public void send(int status, Map<String, String> headers, byte[] content) {
+                        answer += status;
+                    }
+
+                    @Override
+                    public void stream(String contentType, HttpPages.Body body) {
+                        var bytes = new ByteArrayOutputStream();
+                        try {
+                            body.writeTo(bytes);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                        answer += "200 " + bytes.toString(StandardCharsets.UTF_8);
+                    }
+                });
+        tasks.runForMs(1_000);
+        return answer;
+    }
+
+    @Test
+    void aNodeIsLiveBeforeItIsReady() {
+        assertThat(get("/health/live")).isEqualTo("200 live");
+        assertThat(get("/health/ready")).isEqualTo("503 not ready");
+        isReady = true;
+        assertThat(get("/health/ready")).isEqualTo("200 ready");
+        assertThat(get("/else")).startsWith("404 ");
+    }
+
+    @Test
+    void namesCanBeChosen() {
+        assertThat(get("/metrics")).startsWith("200 ").contains("jvm_memory_used_bytes");
+        assertThat(get("/metrics", "confluent", "kafka_exporter")).contains("jvm_threads_current");
+        assertThat(get("/metrics", "kafka_exporter")).isEqualTo("200 ");
+        assertThat(get("/metrics", "strimzi,confluent")).startsWith("400 ");
+        assertThat(get("/metrics", "else")).startsWith("400 names= takes");
+        text = null;
+        assertThat(get("/metrics")).startsWith("503 ");
+    }
+
+    @Test
+    void whereAllLogInNobodyIsLetInWithout() {
+        takesAnybody = false;
+        assertThat(get("/metrics")).startsWith("403 Metrics are for users");
+        assertThat(ask("/metrics", "Basic YTpi")).startsWith("401 ");
+        assertThat(ask("/metrics", "Basic %%%")).startsWith("401 ");
+        assertThat(ask("/metrics", "Bearer x")).startsWith("401 ");
+        assertThat(get("/health/live")).isEqualTo("200 live");
+    }
+
+    /// The table of that script says how each is done by keyboard alone; `ConsoleIT` does it.
+    @Test
+    void everyChangeIsTriedWithoutAMouse() throws IOException {
+        Path script = Path.of("../../compat-tests/src/test/resources/console/keyboard.mjs");
+        assertThat(OperationTable.rows())
+                .filteredOn(OperationTable.Row::isPost)
+                .extracting(row -> "async '" + row.path() + "'(hands) {")
+                .isNotEmpty()
+                .isSubsetOf(Files.readString(script).lines().map(String::strip).toList());
+    }
+}

@@ -1,0 +1,119 @@
+package dev.odradek.broker.net;
+
+import dev.odradek.base.disk.ColdReads;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.base.net.Peers;
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.NodeEnvironment;
+import dev.odradek.broker.config.table.OwnSettings;
+import dev.odradek.broker.dispatch.RequestDispatcher;
+import dev.odradek.broker.net.listener.BindFailedException;
+import dev.odradek.broker.net.listener.ConnectionLimits;
+import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.security.assembly.NodeLogins;
+import dev.odradek.broker.security.assembly.SecurityPlugins;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Assembles the network of a node from its settings: TLS, the listeners with their limits, and the
+/// channels to brokers and controllers.
+public final class NodeConnections {
+    private static final long GRACE_MS = 2_000;
+
+    private final BrokerConfig config;
+    private final NodeTls tls;
+    private final NodeNetwork network;
+    private final ConnectionQuotas quotas;
+    private final PeerChannels brokers;
+    private final PeerChannels controllers;
+
+    /// Binds the listeners. Clients wait in the backlog until [ListenerControl#serve].
+    public NodeConnections(
+            BrokerConfig config,
+            NodeEnvironment environment,
+            NodeNetwork.Opener opener,
+            SecurityPlugins plugins,
+            NodeLogins logins,
+            RequestDispatcher dispatcher,
+            ColdReads coldReads)
+            throws BindFailedException {
+        Clock clock = environment.clock();
+        this.config = config;
+        this.tls = new NodeTls(config, environment, plugins);
+        ConnectionLimits limits = NodeListeners.limits(config);
+        this.network =
+                opener.open(
+                        NodeListeners.network(config, environment.threads(config)),
+                        limits,
+                        tls.by(NodeListeners.bindings(config)),
+                        dispatcher,
+                        coldReads,
+                        clock);
+        this.quotas = new ConnectionQuotas(network::limits, limits);
+        limitSlowRequests(config);
+
+        Peers toBrokers = tls.peers(network, config.listeners().interBroker());
+        Peers toControllers = tls.peers(network, config.listeners().controllerNames().getFirst());
+        this.brokers = new PeerChannels(toBrokers, clock, config.nodeId(), logins.atBrokers());
+        this.controllers =
+                toControllers.equals(toBrokers)
+                                && Objects.equals(logins.atBrokers(), logins.atControllers())
+                        ? brokers
+                        : new PeerChannels(
+                                toControllers, clock, config.nodeId(), logins.atControllers());
+    }
+
+    public NodeNetwork network() {
+        return network;
+    }
+
+    public NodeTls tls() {
+        return tls;
+    }
+
+    /// Channels to other brokers.
+    public PeerChannels brokers() {
+        return brokers;
+    }
+
+    /// Channels to the controllers; the same as [#brokers] if both are secured alike.
+    public PeerChannels controllers() {
+        return controllers;
+    }
+
+    /// Listeners that apply dynamic settings, on the metadata queue.
+    public List<Consumer<BrokerConfig>> settingListeners() {
+        return List.of(
+                changed -> quotas.settings(NodeListeners.limits(changed)),
+                this::limitSlowRequests,
+                tls::settings);
+    }
+
+    private void limitSlowRequests(BrokerConfig current) {
+        network.slowAfterMs(current.get(OwnSettings.SLOW_REQUEST_MS));
+    }
+
+    /// Applies the connection rate quotas of an image, on the metadata queue.
+    public void onImage(ImageDelta delta, ClusterImage image) {
+        quotas.onImage(delta, image);
+    }
+
+    public void addMetrics(Metrics metrics) {
+        NetworkGauges.add(metrics, network, config);
+    }
+
+    /// Fails the requests to other nodes that are in flight, and all later ones.
+    public void closeChannels() {
+        brokers.close();
+        controllers.close();
+    }
+
+    /// Sends the responses that are due, and closes all connections.
+    public void closeNetwork() {
+        network.close(GRACE_MS);
+    }
+}

@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.odradek</groupId>
+    <artifactId>odradek-broker-parent</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../parent/pom.xml</relativePath>
+  </parent>
+  <artifactId>odradek-broker-plugin</artifactId>
+  <name>Odradek broker/plugin: adapters for Apache Kafka plug-ins</name>
+
+  <dependencies>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
+    <!-- The interfaces of users' classes. They are not shipped with the broker, but with Kafka's tools. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <!-- What Kafka's reporters of metrics get: its broker counts with the first, and names an interface of theirs in the second. -->
+    <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
+    <!-- Reads logging configurations of users; shipped with Kafka's tools too. -->
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId><version>${log4j.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version><scope>provided</scope></dependency>
+
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+</project>

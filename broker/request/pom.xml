@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.odradek</groupId>
+    <artifactId>odradek-broker-parent</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../parent/pom.xml</relativePath>
+  </parent>
+  <artifactId>odradek-broker-request</artifactId>
+  <name>Odradek broker/request: request handlers</name>
+
+  <dependencies>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-share</artifactId></dependency>
+
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-cluster</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-replication</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-coordinator</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

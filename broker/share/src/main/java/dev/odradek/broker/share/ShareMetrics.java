@@ -1,0 +1,105 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.measure.Metric;
+import dev.odradek.base.measure.MetricSource;
+import dev.odradek.base.measure.Metrics;
+import dev.odradek.broker.fetch.WaitingMetrics;
+import dev.odradek.broker.partition.metrics.PartitionSources;
+import dev.odradek.broker.share.ShareFetchMeters.OfGroup;
+import dev.odradek.broker.share.ShareFetchMeters.PartitionKey;
+import dev.odradek.wire.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What share groups read here: Kafka's `ShareGroupMetrics` and `SharePartitionMetrics`.
+public final class ShareMetrics {
+    private static final String GROUPS = "kafka.server:type=ShareGroupMetrics,name=";
+    private static final String SHARE_SESSIONS = "kafka.server:type=ShareSessionCache,name=";
+    private static final String PARTITIONS =
+            "kafka.server:type=SharePartitionMetrics,name=%s,group=*,topic=*,partition=*";
+
+    private static final Map<String, Function<SharePartitionMeters, Metric>> OF_PARTITIONS =
+            Map.of(
+                    "InFlightMessageCount", each -> new Metric.Gauge(each::inFlightRecords),
+                    "InFlightBatchCount", each -> new Metric.Gauge(each::inFlightBatches),
+                    "InFlightBatchMessageCount", SharePartitionMeters::batchRecords,
+                    "AcquisitionLockTimeoutPerSec", SharePartitionMeters::expiredLocks,
+                    "FetchLockTimeMs", SharePartitionMeters::turns,
+                    "FetchLockRatio", SharePartitionMeters::turnPercent);
+
+    private ShareMetrics() {}
+
+    /// Adds the metrics of share sessions and of waiting share fetches.
+    public static void addSessions(Metrics metrics, ShareFetchService fetches) {
+        WaitingMetrics.addWaiting(metrics, "ShareFetch", fetches.waiting());
+        metrics.gauge(SHARE_SESSIONS + "ShareSessionsCount", fetches::sessions);
+        metrics.gauge(SHARE_SESSIONS + "SharePartitionsCount", fetches::sessionPartitions);
+        metrics.add(
+                SHARE_SESSIONS + "ShareSessionEvictionsPerSec", fetches.meters().evictedSessions());
+        metrics.add(
+                "kafka.server:type=DelayedShareFetchMetrics,name=ExpiresPerSec",
+                fetches.meters().expiredFetches());
+    }
+
+    public static void add(Metrics metrics, ShareFetchMeters meters) {
+        for (String type : ShareFetchMeters.ACK_TYPES) {
+            metrics.add(
+                    GROUPS + "RecordAcknowledgementsPerSec,ackType=" + type,
+                    meters.acknowledged(type));
+        }
+        metrics.add(GROUPS + "PartitionLoadTimeMs", meters.loads());
+        metrics.addAll(
+                GROUPS + "RequestTopicPartitionsFetchRatio,group=*",
+                new OfGroups(meters.groups(), OfGroup::openPercent));
+        metrics.addAll(
+                GROUPS + "TopicPartitionsAcquireTimeMs,group=*",
+                new OfGroups(meters.groups(), OfGroup::waits));
+        OF_PARTITIONS.forEach((name, metric) ->
+                metrics.addAll(
+                        PARTITIONS.formatted(name), new OfPartitions(meters.partitions(), metric)));
+    }
+
+    private record OfGroups(Map<String, OfGroup> all, Function<OfGroup, Metric> metric)
+            implements MetricSource {
+        @Override
+        public void forEach(Visitor visitor) {
+            all.forEach((groupId, each) -> visitor.metric(metric.apply(each), groupId));
+        }
+
+        @Override
+        public @Nullable Metric find(List<String> values) {
+            OfGroup found = all.get(values.getFirst());
+            return found == null ? null : metric.apply(found);
+        }
+    }
+
+    private record OfPartitions(
+            Map<PartitionKey, SharePartitionMeters> all,
+            Function<SharePartitionMeters, Metric> metric)
+            implements MetricSource {
+        @Override
+        public void forEach(Visitor visitor) {
+            all.forEach((key, each) ->
+                    visitor.metric(
+                            metric.apply(each),
+                            key.groupId(),
+                            key.partition().topic(),
+                            Integer.toString(key.partition().partition())));
+        }
+
+        @Override
+        public int count() {
+            return all.size();
+        }
+
+        @Override
+        public @Nullable Metric find(List<String> values) {
+            TopicPartition partition = PartitionSources.partition(values.get(1), values.get(2));
+            SharePartitionMeters found =
+                    partition == null ? null : all.get(new PartitionKey(values.get(0), partition));
+            return found == null ? null : metric.apply(found);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.odradek;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The Maven modules under `broker/`, from the bottom up. A module may use the modules that it
+/// names, and everything below those. The module `broker` itself may use all of them.
+enum BrokerModule {
+    CONFIG(List.of("config")),
+    RPC(List.of("dispatch", "peer")),
+    SECURITY(List.of("security"), CONFIG, RPC),
+    NET(List.of("net"), SECURITY),
+    CLUSTER(List.of("metadata", "forward", "liveness", "node"), CONFIG, RPC),
+    REPLICATION(List.of("partition", "fetch", "replica"), CLUSTER),
+    COORDINATOR(List.of("coordinator"), REPLICATION),
+    SHARE(List.of("share"), REPLICATION),
+    MONITORING(List.of("metrics", "logging", "telemetry"), COORDINATOR),
+    REQUEST(List.of("request"), SECURITY, COORDINATOR, SHARE),
+    CONSOLE(List.of("console"), NET, MONITORING),
+    PLUGIN(List.of("plugin"), SECURITY, MONITORING);
+
+    private static final List<String> BELOW_ALL =
+            List.of("base", "wire", "log", "raft", "metadata", "controller");
+
+    private final List<String> packages;
+    private final List<BrokerModule> uses;
+
+    BrokerModule(List<String> packages, BrokerModule... uses) {
+        this.packages = packages.stream().map(name -> "broker." + name).toList();
+        this.uses = List.of(uses);
+    }
+
+    String folder() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Its packages, relative to `dev.odradek`.
+    List<String> packages() {
+        return packages;
+    }
+
+    /// The modules directly below it.
+    List<BrokerModule> uses() {
+        return uses;
+    }
+
+    /// The packages that it may use, including its own.
+    List<String> visible() {
+        Set<String> visible = new TreeSet<>(BELOW_ALL);
+        visible.addAll(packages);
+        if (this == COORDINATOR || this == SHARE) {
+            visible.add("groups");
+        }
+        uses.forEach(module -> visible.addAll(module.visible()));
+        return new ArrayList<>(visible);
+    }
+}
