@@ -20,6 +20,13 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 new Simulation(seed -> new SlowWorld(seed).run(), SEEDS_MAX, PlantedSlowBugs.ALL));
     }
 
+    /// The tests of these modules do not touch replication, and some need their own directory.
+    @Override
+    protected boolean isUnitTest(String className) {
+        return super.isUnitTest(className)
+                && !className.matches(".*\\.(console|net|security)\\..*");
+    }
+
     private static Simulation cluster(ClientKind clients, List<PlantedBug> bugs) {
         return new Simulation(
                 seed -> new ClusterWorld(seed, BROKERS_MAX, clients).run(), SEEDS_MAX, bugs);

@@ -3,8 +3,11 @@ package dev.odradek.sim.planted;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,26 +19,21 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// The unit tests of the module in whose directory this JVM runs.
+/// The unit tests on the class path: those of the module, and those in test jars of other modules.
 final class UnitTests {
-    private static final Path CLASSES = Path.of("target", "test-classes");
-
     private final List<String> classNames;
 
     /// @param isUnitTest selects classes by their qualified names
     /// @throws IllegalStateException if the tests fail without a bug, and so can prove nothing
     UnitTests(Predicate<String> isUnitTest) {
-        try (Stream<Path> files = Files.walk(CLASSES)) {
-            classNames =
-                    files.map(file -> CLASSES.relativize(file).toString())
-                            .filter(file -> file.endsWith(".class"))
-                            .map(file -> file.replace(".class", "").replace('/', '.'))
-                            .filter(isUnitTest)
-                            .sorted()
-                            .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("Could not list " + CLASSES.toAbsolutePath(), e);
-        }
+        classNames =
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .filter(entry ->
+                                entry.endsWith("test-classes") || entry.endsWith("-tests.jar"))
+                        .flatMap(entry -> classesIn(Path.of(entry)).stream())
+                        .filter(isUnitTest)
+                        .sorted()
+                        .toList();
         TestExecutionSummary control = run();
         if (control.getTestsSucceededCount() == 0 || control.getTotalFailureCount() > 0) {
             throw new IllegalStateException(
@@ -53,6 +51,20 @@ final class UnitTests {
             return summary.getTotalFailureCount() == 0
                     ? Verdict.pass(bug, "missed by %d unit tests", summary.getTestsSucceededCount())
                     : Verdict.fail(bug, "marked as missed, but these fail: %s", failures(summary));
+        }
+    }
+
+    private static List<String> classesIn(Path entry) {
+        try (FileSystem jar = Files.isDirectory(entry) ? null : FileSystems.newFileSystem(entry)) {
+            Path root = jar == null ? entry : jar.getPath("/");
+            try (Stream<Path> files = Files.walk(root)) {
+                return files.map(file -> root.relativize(file).toString())
+                        .filter(file -> file.endsWith(".class"))
+                        .map(file -> file.replace(".class", "").replace('/', '.'))
+                        .toList();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not list " + entry, e);
         }
     }
 
