@@ -44,7 +44,8 @@ public final class DirectoryHandover implements Replicator {
     /// How often to call [#review].
     public static final long REVIEW_MS = 1_000;
 
-    private static final Logger log = LoggerFactory.getLogger(DirectoryHandover.class);
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryHandover");
     private static final int FOLLOWERS_AFTER_REVIEWS = 2;
 
     private final int brokerId;
