@@ -114,13 +114,12 @@ final class StateLoader {
                     "Invalid state of %s for share group %s"
                             .formatted(owner.partition().topicPartition(), owner.groupId());
             failures.error(
-                    what,
+                    RateLimitedLog.failureKey(what, e),
                     () ->
                             what
                                     + ": "
                                     + e.getMessage()
-                                    + ". No records are delivered until its offsets are reset.",
-                    e);
+                                    + ". No records are delivered until its offsets are reset.");
             owner.close(ErrorCode.UNKNOWN_SERVER_ERROR);
             return;
         }
