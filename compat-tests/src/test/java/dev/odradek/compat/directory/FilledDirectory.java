@@ -91,6 +91,11 @@ public final class FilledDirectory implements AutoCloseable {
 
     /// Fills the directory of a node that serves.
     public static FilledDirectory fill(Node node) {
+        return fill(node, true);
+    }
+
+    /// @param withTransactions false for a version that has no transaction coordinator
+    static FilledDirectory fill(Node node, boolean withTransactions) {
         var filled = new FilledDirectory(node, Long.getLong("seed", 1));
         try (Admin admin = filled.admin()) {
             filled.topics(admin);
@@ -101,7 +106,9 @@ public final class FilledDirectory implements AutoCloseable {
             filled.configure(admin);
             CODECS.forEach(codec -> filled.commit("group-" + codec, "codec-" + codec, 700));
             filled.staticMember();
-            filled.transactions();
+            if (withTransactions) {
+ filled.transactions();
+}
             filled.deleteRecords(admin, "codec-none", 2_000);
             filled.produce("emptied", "none", 10);
             filled.deleteRecords(admin, "emptied", 10);

@@ -1,0 +1,45 @@
+package dev.odradek.compat.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Node;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// This build opens a data directory that a released version wrote, and serves all of it. The
+/// property `odradek.released` names the folder in which `.ci/released` has built those versions.
+@EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
+class ReleasedDirectoryIT {
+    @ParameterizedTest
+    @CsvSource({
+        "e1932b7,  false, false",
+        "e1932b7,  false, true",
+        "8c46a880, true,  false",
+        "8c46a880, true,  true"
+    })
+    void directoryOpensWhole(String release, boolean hasTransactions, boolean isKilled) {
+        Path home = Home.checkout().resolve(System.getProperty("odradek.released")).resolve(release);
+        String name = "released-" + release + (isKilled ? "-killed" : "-stopped");
+        try (Node node = Node.create(name, FilledDirectory.settings())) {
+            node.odradekHome(home).format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
+            try (FilledDirectory directory = FilledDirectory.fill(node, hasTransactions)) {
+                SortedMap<String, String> written = ClusterView.of(node.bootstrap());
+                if (isKilled) {
+                    node.kill();
+                } else {
+                    node.stop();
+                }
+
+                node.odradekHome(Home.checkout()).start(Node.Kind.ODRADEK);
+
+                assertThat(ClusterView.of(node.bootstrap())).isEqualTo(written);
+                directory.goOn();
+            }
+            node.stop();
+        }
+    }
+}
