@@ -125,7 +125,8 @@ final class BrokerServer {
 
     /// Joins the cluster: registers, applies its metadata, is unfenced, and serves clients. Clients
     /// wait in the backlog until then, because they would believe metadata in which this broker is
-    /// missing. Completes when clients are served, or exceptionally with a [StartFailedException].
+    /// missing. Completes when clients are served, or exceptionally with a
+    /// [dev.odradek.broker.node.StartFailedException].
     CompletableFuture<Void> start() {
         BrokerConfig config = node.config();
         long startMs = config.get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);

@@ -154,7 +154,8 @@ final class Server {
     }
 
     /// Joins the cluster and serves. Completes when clients are served or, on a node that is only a
-    /// controller, when it takes part in the quorum. Fails with a [StartFailedException].
+    /// controller, when it takes part in the quorum. Fails with a
+    /// [dev.odradek.broker.node.StartFailedException].
     CompletableFuture<Void> start() {
         return join().thenRun(all::onStarted);
     }

@@ -44,7 +44,8 @@ public enum ClientRelease {
         return version;
     }
 
-    /// Runs a program of [dev.odradek.compat.client] with this release, on the calling thread.
+    /// Runs a program of [dev.odradek.compat.clients.programs] with this release, on the calling
+    /// thread.
     public Map<String, String> run(String program, Properties task) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -69,7 +70,8 @@ public enum ClientRelease {
         }
     }
 
-    /// Starts a program of [dev.odradek.compat.client] with this release as a process of its own.
+    /// Starts a program of [dev.odradek.compat.clients.programs] with this release as a process of
+    /// its own.
     public Child start(Node node, String program, Properties task) {
         var command = new ArrayList<>(List.of(Home.java(), "-XX:TieredStopAtLevel=1", "-cp"));
         try {

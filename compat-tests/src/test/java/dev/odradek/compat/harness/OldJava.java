@@ -24,8 +24,8 @@ public final class OldJava {
 
     private OldJava() {}
 
-    /// Runs a program of [dev.odradek.compat.client] with a release of the client to its end. The
-    /// test is skipped where there is no such Java.
+    /// Runs a program of [dev.odradek.compat.clients.programs] with a release of the client to its
+    /// end. The test is skipped where there is no such Java.
     ///
     /// @param program has nothing newer than Java 17
     public static Child.Ended run(

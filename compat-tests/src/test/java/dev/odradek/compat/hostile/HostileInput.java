@@ -5,7 +5,7 @@ import java.util.List;
 
 /// All rows of the tables, and what they need to be there. Not among them is what takes more than
 /// one connection or a look into the server: memory and deadlines of requests that do not come
-/// (FrameAssemblerTest, FrameBudgetTest, RequestMemoryTest in `broker`), what the log shows
+/// (FrameAssemblerTest, FrameBudgetTest, RequestMemoryTest in `broker/net`), what the log shows
 /// (LogTextTest, RateLimitedLogTest), bounded allocation while a message is read (`wire`).
 public final class HostileInput {
     /// A topic of one partition, into which nothing is written.

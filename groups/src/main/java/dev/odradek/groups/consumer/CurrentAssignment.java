@@ -6,8 +6,8 @@ import java.util.TreeMap;
 
 /// What a member has.
 ///
-/// @param epoch of the target assignment that it has come to; [MemberEpochs#LEAVING_TEMPORARILY]
-///   while a static member is away
+/// @param epoch of the target assignment that it has come to;
+///   [dev.odradek.groups.heartbeat.MemberEpochs#LEAVING_TEMPORARILY] while a static member is away
 /// @param previousEpoch before that: it may not have heard of the newest yet
 /// @param assigned partitions that it may read, with the epoch in which it got each
 /// @param revoking partitions that it has been told to give up, with the same

@@ -550,7 +550,7 @@ public final class ProducerStates {
 
     /// Renames the snapshot at a deleted segment's beginning to what waits for deletion.
     ///
-    /// @return whether there was one; [#deleteMarkedSnapshot] is to follow
+    /// @return whether there was one; the caller deletes the renamed file later
     public boolean markSnapshotDeleted(long offset) throws IOException {
         if (!snapshots.remove(offset)) {
             return false;

@@ -1,7 +1,10 @@
-/// The way to the active controller, wherever it is, for this broker and for its clients; and the
-/// handlers of what the controller and the metadata quorum answer.
+/// Sends requests to the active controller, for this broker and for its clients. Start with
+/// `ControllerChannel`; `ActiveController` follows the leadership, in this process or on another
+/// node. `ForwardedHandler` forwards a client's request, and `EnvelopeHandler` receives it on the
+/// controller. `ControllerHandlers` and `QuorumHandlers` list the handlers of the controller and of
+/// the metadata quorum.
 ///
-/// Threads: any; each request that is on its way is owned by the queue it was given.
+/// Threads: any; each request in flight is owned by the queue that it was given.
 @NullMarked
 package dev.odradek.broker.forward;
 

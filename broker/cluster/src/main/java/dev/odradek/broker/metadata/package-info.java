@@ -1,8 +1,12 @@
-/// What this broker knows of its cluster, and how each part learns of a change: the image is
-/// followed from the metadata log, applied to the replicas on this node, and then published by one
-/// volatile write.
+/// The cluster's metadata on this node. Start with `ClusterMetadata`. `MetadataPublisher` follows
+/// the metadata log, passes each new image to the subscribers in order, and then publishes it in
+/// `MetadataCache` with one volatile write. Subscribers belong to the parts that they update, such
+/// as `broker.replica.local`. `BrokerLifecycle` and `ControllerRegistrar` register the node with
+/// the active controller.
 ///
-/// Threads: one queue applies changes; everybody reads the image.
+/// The sub-package `metrics` publishes the metrics of the quorum, the controller and the image.
+///
+/// Threads: one queue applies changes; any thread reads the image.
 @NullMarked
 package dev.odradek.broker.metadata;
 

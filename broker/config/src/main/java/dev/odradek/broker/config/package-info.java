@@ -1,8 +1,13 @@
-/// One table of every setting that Apache Kafka 4.3.1 knows, with type, default, bounds, unit, a
-/// line of documentation, where it may be changed at run time, and whether this broker acts on it;
-/// and the values of one node, parsed and checked against each other. The `*Settings` classes are
-/// the table; [dev.odradek.broker.config.BrokerConfig] and [dev.odradek.broker.config.TopicConfig]
-/// are what other packages read.
+/// The settings of one node, parsed and validated against each other. Other packages read them
+/// through `BrokerConfig` and `TopicConfig`. `CrossChecks` validates combinations of settings, and
+/// `DynamicRules` decides which may change at run time.
+///
+/// | sub-package | content |
+/// | --- | --- |
+/// | `setting` | the definition of a setting: type, default, bounds, unit and update mode |
+/// | `table` | every setting of Apache Kafka and our own, in one class per subject |
+/// | `file` | `server.properties`, command-line overrides and config providers |
+/// | `admin` | validation and description of configurations for the admin API |
 ///
 /// Files: reads `server.properties` and the files that its config providers name; writes none.
 ///

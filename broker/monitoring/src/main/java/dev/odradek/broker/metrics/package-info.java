@@ -1,7 +1,9 @@
-/// What a node tells of itself while it runs: metrics under the names of Apache Kafka's MBeans, and
-/// our own under `odradek.`. They are computed when somebody asks, so nobody pays who does not.
+/// Exports a node's metrics, under the names of Apache Kafka's MBeans and our own under `odradek.`.
+/// `NodeMBeans` and `MetricMBeanServer` serve them over JMX, and the sub-package `text` writes them
+/// in the Prometheus text format. Each gauge is defined in the package that it measures, and is
+/// computed only when it is read.
 ///
-/// Threads: a metric is read by any thread, and answers from volatile or guarded state.
+/// Threads: any thread may read a metric, whose value comes from volatile or guarded state.
 @NullMarked
 package dev.odradek.broker.metrics;
 

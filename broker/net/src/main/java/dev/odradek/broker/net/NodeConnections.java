@@ -31,7 +31,8 @@ public final class NodeConnections {
     private final PeerChannels brokers;
     private final PeerChannels controllers;
 
-    /// Binds the listeners. Clients wait in the backlog until [ListenerControl#serve].
+    /// Binds the listeners. Clients wait in the backlog until
+    /// [dev.odradek.broker.dispatch.ListenerControl#serve].
     public NodeConnections(
             BrokerConfig config,
             NodeEnvironment environment,

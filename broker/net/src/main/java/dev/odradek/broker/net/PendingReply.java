@@ -50,7 +50,8 @@ final class PendingReply implements ResponseSlot {
     private long repliedNanos;
     private long writtenNanos;
 
-    /// Where the answer ends among those of the connection, as [AnswerStream#added()] counts.
+    /// Where the answer ends among those of the connection, as
+    /// [dev.odradek.broker.net.response.AnswerStream#added()] counts.
     private long answerEnd;
 
     private long diskNanos;

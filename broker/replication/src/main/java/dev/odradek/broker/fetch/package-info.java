@@ -1,5 +1,6 @@
-/// How a fetch is served: sessions (KIP-227), the read of each partition, and the wait when there
-/// is too little.
+/// Serves fetches. Start with `FetchService`, which finds the session (`FetchSessions`, KIP-227),
+/// reads each partition (`PartitionReader`), and delays a fetch that has too little data
+/// (`FetchInProgress`). The handler of the Fetch API is in `broker.request.log`.
 ///
 /// Threads: a session belongs to one connection at a time and is guarded by its own lock; a fetch
 /// in progress belongs to the event loop of its connection, and other threads only post to that

@@ -1,10 +1,22 @@
-/// The handlers of requests that a broker answers by itself, one class per API key. ApiVersions,
-/// dispatch and error replies are derived from the one list of handlers.
+/// The handlers of the requests that a broker serves itself. Each sub-package lists its handlers in
+/// `*Handlers` classes, and `cluster.DispatchPart` installs the handlers of all parts in the
+/// dispatcher. Requests for the controller are handled in `broker.forward`.
+///
+/// | sub-package | content |
+/// | --- | --- |
+/// | `produce` | Produce |
+/// | `log` | Fetch, offset queries, DeleteRecords and log directories |
+/// | `cluster` | descriptions of brokers, topics and partitions |
+/// | `config` | configurations and logger levels |
+/// | `group` | classic, consumer and streams groups, and committed offsets |
+/// | `share` | share groups |
+/// | `transaction` | producer IDs, transactions and transaction markers |
+/// | `security` | ACLs, quotas, SCRAM credentials and delegation tokens |
 ///
 /// Files: none.
 ///
 /// Threads: a request starts on the event loop of its connection, where handlers must not block;
-/// its reply may come from any thread.
+/// its response may come from any thread.
 @NullMarked
 package dev.odradek.broker.request;
 

@@ -1,10 +1,12 @@
-/// From a request's frame to its handler and back: routes, versions, what is known of the request
-/// and its connection, what it costs its client, and the reply that is given exactly once.
+/// Routes a request's frame to its handler, and the response back. Start with `RequestDispatcher`.
+/// A `RequestHandler` receives a `RequestContext`, which describes the request and its connection,
+/// and a `Reply`, which it completes exactly once. `ApiVersionsHandler` derives its response from
+/// the routes. Higher modules implement interfaces such as `Authenticator` and `ListenerControl`.
 ///
 /// Files: none.
 ///
 /// Threads: a request starts on the event loop of its connection, where handlers must not block;
-/// its reply may come from any thread.
+/// its response may come from any thread.
 @NullMarked
 package dev.odradek.broker.dispatch;
 

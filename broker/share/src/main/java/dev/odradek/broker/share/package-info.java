@@ -1,5 +1,6 @@
 /// Share groups on the leader of a partition: delivers records, locks them for the member that
-/// acquired them, and applies acknowledgements (KIP-932).
+/// acquired them, and applies acknowledgements (KIP-932). `ShareDeliveryPart` assembles it, and the
+/// handlers are in `broker.request.share`.
 ///
 /// ```
 ///   ShareFetchService        sessions, and fetches that wait

@@ -102,7 +102,7 @@ public final class Offsets {
 
     /// Asks the leaders of partitions for the first offset at or after a time.
     ///
-    /// @param timestampMs or one of the constants of [OffsetForTime]
+    /// @param timestampMs or one of the constants of [dev.odradek.log.OffsetForTime]
     /// @return without partitions that have nothing so late
     /// @throws Refusal when one of them cannot be told
     public Map<Integer, Long> at(

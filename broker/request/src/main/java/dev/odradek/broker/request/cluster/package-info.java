@@ -1,4 +1,5 @@
-/// Handlers that describe the cluster: API versions, brokers, topics and partitions.
+/// Handlers that describe the cluster: brokers, topics and partitions. `DispatchPart` installs the
+/// handlers of all parts in the dispatcher.
 @NullMarked
 package dev.odradek.broker.request.cluster;
 

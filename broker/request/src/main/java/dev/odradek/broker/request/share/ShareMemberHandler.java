@@ -38,7 +38,7 @@ abstract class ShareMemberHandler<Q extends Message, R extends Message>
 
     abstract Asking asking(Q request);
 
-    /// Has [ShareFetchService] answer.
+    /// Has [dev.odradek.broker.share.ShareFetchService] answer.
     abstract void ask(
             RequestContext context,
             Q request,

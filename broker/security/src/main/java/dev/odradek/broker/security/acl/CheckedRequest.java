@@ -182,8 +182,9 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
     }
 
     /// The name of the topic with this id, or null if the id is unknown. An unknown id cannot be
-    /// authorized. Handlers on a broker keep it unknown with [RequestContext#mayResolve]; a rule
-    /// for any other destination must remove it from the request.
+    /// authorized. Handlers on a broker keep it unknown with
+    /// [dev.odradek.broker.dispatch.RequestContext#mayResolve]; a rule for any other destination
+    /// must remove it from the request.
     @Nullable String topicName(Uuid id) {
         TopicImage topic = cluster.image().topics().topic(id);
         return topic == null ? null : topic.name();
