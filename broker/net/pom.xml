@@ -11,6 +11,11 @@
   <artifactId>odradek-broker-net</artifactId>
   <name>Odradek broker/net: listeners, connections and event loops</name>
 
+  <properties>
+    <!-- Key generation and handshakes are several times slower without the optimizing compiler. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>

@@ -11,6 +11,11 @@
   <artifactId>odradek-broker-security</artifactId>
   <name>Odradek broker/security: TLS credentials, SASL, ACLs and quotas</name>
 
+  <properties>
+    <!-- Key generation and handshakes are several times slower without the optimizing compiler. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-config</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId></dependency>
