@@ -88,6 +88,7 @@
 
     <!-- One line is all a test run prints about itself; what a test needs on its JVM's command line goes here. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <skipITs>false</skipITs>
     <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
     <test.tags>!long</test.tags>
     <!-- Unit tests are too short for the optimizing compiler to pay off. The same two profiles enable it. -->

@@ -146,6 +146,23 @@
           </execution>
         </executions>
       </plugin>
+      <!-- With its class caches a node or a tool starts in a fraction of the time, and the tests start hundreds. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>prepare-fast-starts</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments><argument>${project.basedir}/../bin/odradek-build.sh</argument></arguments>
+              <skip>${skipITs}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- For tests that are named by -Dtest=, one after the other. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

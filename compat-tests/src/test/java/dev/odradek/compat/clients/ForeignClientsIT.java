@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ForeignClientsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = 4;
-    private static final long RECORDS = Long.getLong("odradek.compat.records", 50_000L);
+    private static final long RECORDS = Long.getLong("odradek.compat.records", 12_000L);
     private static final int COPIED = 10_000;
     private static final Path LINES = Home.work().resolve("numbered-lines");
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class JavaClientsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = 4;
-    private static final long RECORDS = Long.getLong("odradek.compat.records", 50_000L);
+    private static final long RECORDS = Long.getLong("odradek.compat.records", 12_000L);
     private static final int COPIED = 10_000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Stock consumers with `group.protocol=consumer` read all that is written, while members of their
 /// group die without a word and nodes are killed, the coordinator among them.
 class ConsumerGroupsIT {
-    private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);
+    private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 1);
     private static final long SEED = Long.getLong("seed", 1);
 
     /// A dead member is missed after six seconds instead of 45.

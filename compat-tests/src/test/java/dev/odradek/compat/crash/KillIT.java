@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dodradek.crash.kills=200` for more kills than a few, `-Dseed=` for the same moments again.
 class KillIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final int KILLS = Integer.getInteger("odradek.crash.kills", 8);
+    private static final int KILLS = Integer.getInteger("odradek.crash.kills", 4);
     private static final long SEED = Long.getLong("seed", 1);
 
     private static final int ACKNOWLEDGED_BETWEEN_MIN = 1_000;

@@ -107,8 +107,8 @@ public final class FilledDirectory implements AutoCloseable {
             CODECS.forEach(codec -> filled.commit("group-" + codec, "codec-" + codec, 700));
             filled.staticMember();
             if (withTransactions) {
- filled.transactions();
-}
+                filled.transactions();
+            }
             filled.deleteRecords(admin, "codec-none", 2_000);
             filled.produce("emptied", "none", 10);
             filled.deleteRecords(admin, "emptied", 10);
