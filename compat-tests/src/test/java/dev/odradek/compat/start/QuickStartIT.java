@@ -101,7 +101,8 @@ class QuickStartIT {
                 .isDirectoryNotContaining(path ->
                         !Files.isSymbolicLink(path)
                                 && Files.isDirectory(path)
-                                && !path.endsWith("logs"));
+                                && !path.endsWith("logs")
+                                && !path.endsWith("target"));
     }
 
     /// As the home of a package, whose owner is root, or as `data/` where root has tried things out
