@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Stock share consumers process all that is written, while members of their group and nodes are
 /// killed in turn; nothing is delivered more often than allowed, or once it is accepted.
+@Tag("long")
 class ShareGroupsIT {
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 1);
     private static final long SEED = Long.getLong("seed", 1);
@@ -43,7 +44,6 @@ class ShareGroupsIT {
     }
 
     /// State that one kind keeps is read by leaders of the other.
-    @Tag("long")
     @Test
     void theGroupLivesOnNodesOfBothKinds() {
         goThrough("mixed-share-groups", Math.ceilDiv(ROUNDS, 2), KIND, Node.Kind.KAFKA, KIND);

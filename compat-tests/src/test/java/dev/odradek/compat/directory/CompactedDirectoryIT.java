@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What one server has compacted the other serves unchanged, and goes on compacting: records, end
 /// offsets, producers, transactions. The topics are filled by Apache Kafka, since transactions are
 /// among them. In a run about Apache Kafka itself both servers are Apache Kafka.
+@Tag("long")
 class CompactedDirectoryIT {
     /// How the server that has compacted leaves.
     enum Leave {
@@ -33,7 +34,6 @@ class CompactedDirectoryIT {
         compactInTurn(Node.Kind.ODRADEK, Leave.CLEANLY);
     }
 
-    @Tag("long")
     @Test
     void odradekRecoversAndCompactsLogsCompactedByKafka() {
         compactInTurn(Node.Kind.KAFKA, Leave.KILLED);

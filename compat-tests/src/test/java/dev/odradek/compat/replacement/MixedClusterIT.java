@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dodradek.mixed.minutes=10` for at least so long and 20 kills of each kind, at 1,000
 /// acknowledged records a second or more; `-Dseed=` for the same kills again.
+@Tag("long")
 class MixedClusterIT {
     private static final int MINUTES = Integer.getInteger("odradek.mixed.minutes", 0);
     private static final int KILLS =
@@ -44,7 +45,6 @@ class MixedClusterIT {
                     "metadata.max.retention.ms", "10000",
                     "replica.lag.time.max.ms", "2000");
 
-    @Tag("long")
     @Test
     void anOdradekBrokerLivesUnderKafkaControllers() {
         goThrough(
@@ -56,7 +56,6 @@ class MixedClusterIT {
                 Kind.KAFKA);
     }
 
-    @Tag("long")
     @Test
     void kafkaBrokersLiveUnderAnOdradekController() {
         goThrough(
@@ -75,7 +74,6 @@ class MixedClusterIT {
 
     /// Neither of two voters is elected without the other, so the one that has lost its log must
     /// follow the other, and begins with a snapshot.
-    @Tag("long")
     @Test
     void votersLoadEachOthersSnapshots() {
         Map<String, String> settings =

@@ -32,11 +32,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node with Kafka's default settings whose JVM reports 32 processors, and 64 connections that
 /// produce and fetch. The test shows the preconditions of scaling, not the throughput of a large
 /// machine. `-Dodradek.compat.rounds=20000` records for longer.
+@Tag("long")
 class ManyProcessorsIT {
     private static final int PROCESSORS = 32;
     private static final int PARTITIONS = 32;
