@@ -159,13 +159,13 @@ public final class Writer implements AutoCloseable {
         long next = System.nanoTime();
         long sent = 0;
         while (!stopping) {
-            if (sent - acknowledged() >= OUTSTANDING_MAX) {
+            Strand strand = strands.get(random.nextInt(strands.size()));
+            if (sent - acknowledged() >= OUTSTANDING_MAX || awaitsFirstAcknowledgement(strand)) {
                 LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
                 next = System.nanoTime();
                 continue;
             }
             sent++;
-            Strand strand = strands.get(random.nextInt(strands.size()));
             int number = strand.next();
             var unused =
                     producer.send(
@@ -176,6 +176,13 @@ public final class Writer implements AutoCloseable {
                 awaitUntil(next);
             }
         }
+    }
+
+    /// Kafka's broker accepts any sequence number from a producer that it does not know. If it
+    /// rejects the first batch and accepts a later one, it rejects the retries of the first
+    /// forever.
+    private static boolean awaitsFirstAcknowledgement(Strand strand) {
+        return strand.sent() > 0 && strand.acknowledged() == 0;
     }
 
     private void onEnd(
