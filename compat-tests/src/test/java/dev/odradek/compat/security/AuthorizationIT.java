@@ -106,7 +106,8 @@ class AuthorizationIT {
     void nodeWithoutAuthorizerLoadsNoRulesAndWrapsNoHandler() throws IOException {
         try (Node node = Node.create("authorization-none", Map.of())) {
             Path loaded = node.directory().resolve("loaded.txt");
-            node.environment("KAFKA_OPTS", "-Xlog:class+load:file=" + loaded);
+            // With the AOT cache, the JVM loads every class of the training run at startup.
+            node.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
 
             assertThat(Files.readString(loaded))

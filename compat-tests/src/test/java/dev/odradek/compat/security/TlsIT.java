@@ -279,7 +279,8 @@ class TlsIT {
     void aPlaintextNodeLoadsNothingOfTls() throws IOException {
         try (Node plain = Node.create("tls-not", Map.of())) {
             Path loaded = plain.directory().resolve("loaded.txt");
-            plain.environment("KAFKA_OPTS", "-Xlog:class+load:file=" + loaded);
+            // With the AOT cache, the JVM loads every class of the training run at startup.
+            plain.environment("KAFKA_OPTS", "-XX:AOTMode=off -Xlog:class+load:file=" + loaded);
             plain.format(Kind.ODRADEK).start(Kind.ODRADEK);
 
             assertThat(Files.readAllLines(loaded))
