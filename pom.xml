@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- From the bottom up: each module uses only those before it. docs/architecture.md has the diagram. -->
+  <!-- From the bottom up: each module uses only those before it. docs/internals/architecture.md has the diagram. -->
   <modules>
     <module>base</module>
     <module>sim</module>

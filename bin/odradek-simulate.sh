@@ -20,7 +20,7 @@
 # The last three are described in sim/planted-bugs.md.
 #
 # SIMULATE_OPTS=-Dtrace=true tells what happens in a seed, -Dall=true goes on after one that fails.
-# See docs/testing.md.
+# See docs/internals/testing.md.
 # Needs a build with tests compiled: mvn -q package -DskipTests
 set -euo pipefail
 # The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
 # Sourced by odradek-node.sh: selects the collector and the size of the young generation by heap and processors. It finds both as
-# the JVM does, but starts no process on Linux, so that the start takes no longer. See docs/sizing.md.
+# the JVM does, but starts no process on Linux, so that the start takes no longer. See docs/operating/sizing.md.
 #
 #   odradek_count_processors            sets `processors`
 #   odradek_default_heap                sets `heap` to the default sizes for `processors`

@@ -7,7 +7,7 @@
 /// | `storage` | the storage tool, and the checks of directories at startup |
 /// | `training` | the training run that creates the JVM's ahead-of-time cache |
 ///
-/// The other sub-packages are in the Maven modules under `broker/`; see `docs/architecture.md`.
+/// The other sub-packages are in the Maven modules under `broker/`; see `docs/internals/architecture.md`.
 ///
 /// Threads: start and stop run on the main thread and the shutdown hook; everything else on the
 /// owners that the parts name.

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Names the one owner of a mutable type: a queue, an event loop, or a lock. `docs/threads.md`
+/// Names the one owner of a mutable type: a queue, an event loop, or a lock. `docs/internals/threads.md`
 /// lists the owners.
 @Documented
 @Retention(RetentionPolicy.CLASS)

@@ -4,110 +4,141 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The commands of a page of the manual, for somebody who does what it says.
+/// The code blocks of a page of the manual.
 ///
-/// A comment behind a command may promise what it prints: `# prints nothing`, `# prints "this"`, `#
-/// repeat until it prints nothing`, `# repeat until Name is 0`. Commands without one must succeed.
+/// Blocks in the language `sh` are commands that a test runs. A comment after a command can state
+/// its expected output: `# prints nothing`, `# prints "this"`, `# repeat until it prints nothing`,
+/// or `# repeat until Name is 0`. A command without such a comment must exit with status 0.
 public final class Page {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String FENCE = "```";
-    private static final Pattern PROMISE =
+    private static final Pattern EXPECTATION =
             Pattern.compile(
                     "(?<command>.+?) +# (?<repeat>repeat until )?(it )?(?:(?<nothing>prints nothing)"
                             + "|prints \"(?<text>.+)\"|(?<name>\\w+) is (?<value>\\d+))");
 
-    private final Map<String, List<String>> blocks = new LinkedHashMap<>();
+    /// A fenced code block.
+    ///
+    /// @param heading the nearest heading above the block
+    /// @param language the word after the opening fence, or an empty string
+    public record Block(String heading, String language, String text) {}
+
+    private final List<Block> blocks = new ArrayList<>();
 
     private Page(List<String> lines) {
         String heading = "";
-        var block = new StringBuilder();
-        boolean inBlock = false;
+        String language = null;
+        var text = new StringBuilder();
         for (String line : lines) {
-            if (line.equals(FENCE)) {
-                if (inBlock) {
-                    blocks.computeIfAbsent(heading, _ -> new ArrayList<>()).add(block.toString());
-                    block.setLength(0);
-                }
-                inBlock = !inBlock;
-            } else if (inBlock) {
-                block.append(line).append('\n');
+            if (language == null && line.startsWith(FENCE)) {
+                language = line.substring(FENCE.length());
+            } else if (language != null && line.equals(FENCE)) {
+                blocks.add(new Block(heading, language, text.toString()));
+                text.setLength(0);
+                language = null;
+            } else if (language != null) {
+                text.append(line).append('\n');
             } else if (line.startsWith("#")) {
                 heading = line.replaceFirst("#+ ", "");
             }
         }
     }
 
-    /// @param name of its file in `docs/`
+    /// @param name the path of the page below `docs/`, such as `operating/replacing.md`
     public static Page read(String name) throws IOException {
-        return new Page(Files.readAllLines(Home.checkout().resolve("docs").resolve(name)));
+        return read(Home.checkout().resolve("docs").resolve(name));
     }
 
-    /// The headings that have commands right below them.
+    public static Page read(Path file) throws IOException {
+        return new Page(Files.readAllLines(file));
+    }
+
+    /// All blocks, in the order of the page.
+    public List<Block> blocks() {
+        return List.copyOf(blocks);
+    }
+
+    /// The headings that have commands directly below them, in the order of the page.
     public Set<String> headings() {
-        return blocks.keySet();
+        var headings = new LinkedHashSet<String>();
+        for (Block block : blocks) {
+            if (block.language().equals("sh")) {
+                headings.add(block.heading());
+            }
+        }
+        return headings;
     }
 
-    /// The commands below a heading, a text for each block.
+    /// The command blocks below a heading. Fails if there are none.
     public List<String> blocks(String heading) {
-        return Objects.requireNonNull(blocks.get(heading), heading);
+        return blocks(heading, "sh");
     }
 
-    /// Types the commands of a block, and holds each to its promise.
+    /// The blocks of one language below a heading. Fails if there are none.
+    public List<String> blocks(String heading, String language) {
+        List<String> texts =
+                blocks.stream()
+                        .filter(block -> block.heading().equals(heading))
+                        .filter(block -> block.language().equals(language))
+                        .map(Block::text)
+                        .toList();
+        assertThat(texts).as("%s blocks below \"%s\"", language, heading).isNotEmpty();
+        return texts;
+    }
+
+    /// Runs the commands of a block, and checks the expected output of each.
     public static void follow(String block, Machine machine) {
         var plain = new StringBuilder();
         for (String line : block.split("\n")) {
-            Matcher promise = PROMISE.matcher(line);
-            if (promise.matches()) {
-                succeed(plain, machine);
-                keep(promise, machine);
+            Matcher expectation = EXPECTATION.matcher(line);
+            if (expectation.matches()) {
+                runPending(plain, machine);
+                check(expectation, machine);
             } else {
                 plain.append(line).append('\n');
             }
         }
-        succeed(plain, machine);
+        runPending(plain, machine);
     }
 
-    private static void succeed(StringBuilder commands, Machine machine) {
+    private static void runPending(StringBuilder commands, Machine machine) {
         if (!commands.isEmpty()) {
             machine.succeeds(commands.toString());
             commands.setLength(0);
         }
     }
 
-    private static void keep(Matcher promise, Machine machine) {
-        Predicate<String> kept = kept(promise);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private static void check(Matcher expectation, Machine machine) {
+        Predicate<String> expected = expectedOutput(expectation);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String printed;
         do {
-            printed = machine.type(promise.group("command")).output();
-        } while (promise.group("repeat") != null
-                && !kept.test(printed)
+            printed = machine.type(expectation.group("command")).output();
+        } while (expectation.group("repeat") != null
+                && !expected.test(printed)
                 && System.nanoTime() < deadline);
-        assertThat(printed).as(promise.group()).matches(kept);
+        assertThat(printed).as(expectation.group()).matches(expected);
     }
 
-    private static Predicate<String> kept(Matcher promise) {
-        if (promise.group("nothing") != null) {
+    private static Predicate<String> expectedOutput(Matcher expectation) {
+        if (expectation.group("nothing") != null) {
             return String::isBlank;
         }
-        String text = promise.group("text");
-        return text != null
-                ? printed -> printed.contains(text)
-                : Pattern.compile(
-                                "^%s: +%s$"
-                                        .formatted(promise.group("name"), promise.group("value")),
-                                Pattern.MULTILINE)
-                        .asPredicate();
+        String text = expectation.group("text");
+        if (text != null) {
+            return printed -> printed.contains(text);
+        }
+        String line = "^%s: +%s$".formatted(expectation.group("name"), expectation.group("value"));
+        return Pattern.compile(line, Pattern.MULTILINE).asPredicate();
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/replacing.md` says, and
+/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/operating/replacing.md` says, and
 /// goes back: with the commands of the page, its paths and addresses apart. Each node has a machine
 /// and two log directories of its own, and every other one is a service.
 ///
@@ -45,7 +45,7 @@ class ReplacingPageIT {
     @MethodSource("shapes")
     void theCommandsOfThePageReplaceALiveClusterAndGoBack(Shape shape) throws IOException {
         System.out.println("replacing the nodes of " + shape + " with -Dseed=" + SEED);
-        Page page = Page.read("replacing.md");
+        Page page = Page.read("operating/replacing.md");
         assertThat(page.headings())
                 .containsExactlyInAnyOrder(BEGINNING, CHECKS, REPLACE, WAIT, SERVICE, BACK);
         List<Host> hosts = new ArrayList<>();

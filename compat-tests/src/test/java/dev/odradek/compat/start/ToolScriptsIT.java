@@ -33,7 +33,7 @@ class ToolScriptsIT {
             List<String> readme = commands(node, "README.md");
             assertThat(readme.stream().map(command -> run(node, command)))
                     .containsExactly("Created topic first.\n", "", "hello\n");
-            for (String command : commands(node, "docs/settings.md")) {
+            for (String command : commands(node, "docs/reference/environment.md")) {
                 assertThat(run(node, command)).startsWith("Completed updating");
             }
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The table of rules, and the page that shows it.
 class RulesTest {
-    private static final Path PAGE = Path.of("../../docs/authorization.md");
+    private static final Path PAGE = Path.of("../../docs/operating/authorization.md");
 
     @ParameterizedTest
     @EnumSource(ListenerRole.class)
