@@ -1,6 +1,6 @@
 package dev.odradek.base.check;
 
-/// A bug of ours: state that the code rules out was met.
+/// Indicates a bug in this project: the code reached a state that should be impossible.
 public final class BrokenInvariantException extends IllegalStateException {
     public BrokenInvariantException(String claim) {
         super(claim);

@@ -1,18 +1,18 @@
 package dev.odradek.base.check;
 
-/// Checks of what only a bug of ours can break. They stay on in production: work that stops where
-/// it is, with a line that says so, is better than an answer that lies.
+/// Checks of conditions that only a bug can violate. They stay enabled in production, because an
+/// operation that fails with a clear error is better than a wrong response.
 public final class Invariant {
     private Invariant() {}
 
-    /// @throws BrokenInvariantException with `claim` when it does not hold
+    /// @throws BrokenInvariantException with the given message if the condition is false
     public static void check(boolean holds, String claim) {
         if (!holds) {
             throw new BrokenInvariantException(claim);
         }
     }
 
-    /// As [#check(boolean, String)], the claim formatted only when it is broken.
+    /// Like [#check(boolean, String)], but formats the message only if the check fails.
     public static void check(
             boolean holds, String claim, @org.jspecify.annotations.Nullable Object... values) {
         if (!holds) {

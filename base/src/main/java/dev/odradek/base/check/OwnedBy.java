@@ -6,8 +6,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Names the one owner of a mutable type: a queue, an event loop, or a lock. `docs/internals/threads.md`
-/// lists the owners.
+/// Names the single owner of a mutable type: a queue, an event loop, or a lock.
+/// `docs/internals/threads.md` lists the owners.
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

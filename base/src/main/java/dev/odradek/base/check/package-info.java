@@ -1,4 +1,5 @@
-/// What must hold: invariants that stay on in production, and the names of owners.
+/// Invariant checks that stay enabled in production, and the annotation that documents thread
+/// ownership.
 ///
 /// Threads: any.
 @NullMarked

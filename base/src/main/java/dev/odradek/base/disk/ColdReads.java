@@ -18,33 +18,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Waits for disks in place of event loops. What a loop finds missing in memory is brought in here,
-/// and what a reader in sequence will want next is brought in before it asks.
+/// Performs blocking disk reads on behalf of event loops. It loads ranges that are missing from the
+/// page cache, and reads ahead for sequential readers.
 ///
 /// ```
 ///   loop: is it resident? -- yes --> send
 ///                         -- no ---> lane of the directory -> a worker waits -> loop: send
 /// ```
 ///
-/// Each directory has a fixed number of the pool's threads, so stalled directories take nothing
-/// from the others. Readers that wait go before read-ahead.
+/// Each directory has a fixed share of the pool's threads, so a stalled directory does not affect
+/// the others. Waiting readers take priority over read-ahead.
 ///
-/// Threads: any; what is handed in runs on the pool's.
+/// Threads: any. Submitted tasks run on the pool.
 public final class ColdReads implements AutoCloseable {
     /// A directory whose reads make no progress for this long counts as stalled.
     static final long STALLED_MS = 1000;
 
-    /// Lanes beside those of the log directories: the metadata log, and partitions that were
-    /// removed during a fetch.
+    /// Lanes in addition to those of the log directories: for the metadata log, and for partitions
+    /// that were removed during a fetch.
     private static final int OTHER_LANES = 2;
 
-    /// So much is brought in at least: a reader who wants a little will want more.
+    /// The minimum size of a load, because a small read is usually followed by more.
     private static final long LOAD_BYTES_MIN = 1024 * 1024;
 
-    /// How far ahead of a reader in sequence.
+    /// The read-ahead distance for a sequential reader.
     static final long AHEAD_BYTES = 4 * 1024 * 1024;
 
-    /// Stretches to be read ahead that may wait in one directory; more are left out.
+    /// The maximum number of queued read-ahead ranges per directory. Further ranges are dropped.
     private static final int AHEAD_WAITING_MAX = 64;
 
     private static final Logger log = LoggerFactory.getLogger(ColdReads.class);
@@ -57,7 +57,7 @@ public final class ColdReads implements AutoCloseable {
     private final LongAdder waits = new LongAdder();
     private volatile boolean closed;
 
-    /// @param pool with `threadsPerDirectory` threads for each directory; closed with this
+    /// @param pool has `threadsPerDirectory` threads for each directory; closed with this object
     public ColdReads(WorkerPool pool, int threadsPerDirectory, Clock clock) {
         this.pool = pool;
         this.threadsPerDirectory = threadsPerDirectory;
@@ -74,21 +74,21 @@ public final class ColdReads implements AutoCloseable {
                 clock);
     }
 
-    /// The log directory that holds the directory of a partition.
+    /// Returns the log directory that contains a partition directory.
     public static Path logDirectory(Path partition) {
         Path parent = partition.getParent();
         return parent == null ? partition : parent;
     }
 
-    /// What comes of a load.
+    /// A callback for the completion of a load.
     public interface Loaded {
-        /// On a worker; or on the caller's thread when there are no workers any more.
+        /// Called on a worker thread, or on the caller's thread if the pool has shut down.
         ///
-        /// @param failure null when the range is in memory
+        /// @param failure null if the range is in memory
         void onLoaded(@Nullable IOException failure);
     }
 
-    /// How often somebody had to wait for a disk.
+    /// Returns how many reads had to wait for a disk.
     public long waits() {
         return waits.sum();
     }
@@ -98,25 +98,26 @@ public final class ColdReads implements AutoCloseable {
         return busyLanes.get() == 0;
     }
 
-    /// Whether the log directory of a partition has reads in flight, and none has ended for a
+    /// Whether the log directory of a partition has reads in flight, and none has completed for a
     /// second.
     public boolean isStalled(Path partition) {
         Lane lane = isIdle() ? null : lanes.get(logDirectory(partition));
         return lane != null && lane.isStalled();
     }
 
-    /// Runs `task` where it may wait for a disk.
+    /// Runs `task` on a thread that may block on the disk.
     ///
-    /// @param partition the directory of a partition, in a log directory
-    /// @return false when there are no workers any more: the node stops
+    /// @param partition a partition directory inside a log directory
+    /// @return false if the pool has shut down because the node is stopping
     public boolean execute(Path partition, Runnable task) {
         waits.increment();
         return lane(partition).add(task);
     }
 
-    /// Brings in a range, then tells `loaded`.
+    /// Loads a range into the page cache, then notifies `loaded`.
     ///
-    /// @param lease of a file in a partition's directory; held by the caller until then
+    /// @param lease a lease on a file in a partition directory; the caller holds it until the
+    ///   callback runs
     public void load(FileLease lease, long position, long sizeBytes, Loaded loaded) {
         boolean taken =
                 execute(
@@ -128,7 +129,7 @@ public final class ColdReads implements AutoCloseable {
                             } catch (IOException e) {
                                 failure = e;
                             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                                // Whoever waits is told all the same.
+                                // The waiting reader must be notified even after a bug.
                                 loaded.onLoaded(
                                         new IOException(BugLog.message("reading a file"), bug));
                                 throw bug;
@@ -136,12 +137,12 @@ public final class ColdReads implements AutoCloseable {
                             loaded.onLoaded(failure);
                         });
         if (!taken) {
-            loaded.onLoaded(new IOException("no cold reads any more: the node stops"));
+            loaded.onLoaded(new IOException("Cannot read from disk because the node is shutting down"));
         }
     }
 
-    /// A reader has been given everything up to `position`, and will go on from there: what follows
-    /// is brought in, if it is not there already. Returns at once.
+    /// Starts read-ahead for a reader that has received everything up to `position`, unless the
+    /// following data is already in memory. Returns immediately.
     ///
     /// @param lease held by the caller during the call
     public void follow(FileLease lease, long position) {
@@ -152,13 +153,13 @@ public final class ColdReads implements AutoCloseable {
                 return;
             }
         } catch (IOException e) {
-            // Nobody waits for this; who reads will be told.
+            // Read-ahead is optional. The actual read reports the error.
             return;
         }
         lane(partition(file)).addAhead(lease, position);
     }
 
-    /// Lets those who are being served have what they wait for.
+    /// Shuts down the pool and lets the reads in progress complete.
     @Override
     public void close() {
         closed = true;
@@ -180,10 +181,11 @@ public final class ColdReads implements AutoCloseable {
         return pool.tryExecute(task);
     }
 
-    /// A stretch that is read ahead: the reader's own positions differ, these do not.
+    /// Identifies a read-ahead range by an aligned index, which is the same for readers at nearby
+    /// positions.
     private record Stretch(Path file, long number) {}
 
-    /// What waits for one directory.
+    /// The queued reads of one directory.
     @OwnedBy("its own monitor")
     private final class Lane {
         private final ArrayDeque<Runnable> wanted = new ArrayDeque<>();
@@ -207,7 +209,7 @@ public final class ColdReads implements AutoCloseable {
                 taken = start();
             } finally {
                 if (!taken) {
-                    // The caller does without; it must not happen all the same.
+                    // The caller treats the task as rejected, so it must not run later.
                     wanted.removeLast();
                 }
             }
@@ -233,8 +235,8 @@ public final class ColdReads implements AutoCloseable {
             try {
                 started = submit(this::work);
             } catch (OutOfMemoryError e) {
-                // The machine has no thread to give now; those that run do this, too.
-                log.warn("No further thread for cold reads: {}", e.getMessage());
+                // The OS cannot create a thread now. The running workers take over this task.
+                log.warn("Failed to start an additional cold read thread: {}", e.getMessage());
             } finally {
                 if (!started) {
                     running(running - 1);
@@ -286,8 +288,8 @@ public final class ColdReads implements AutoCloseable {
             try {
                 lease.file().load(position, AHEAD_BYTES);
             } catch (IOException e) {
-                // Nobody waits for this; who reads will be told.
-                log.debug("Reading {} ahead failed: {}", stretch.file(), e.toString());
+                // Read-ahead is optional. The actual read reports the error.
+                log.debug("Read-ahead of {} failed: {}", stretch.file(), e.toString());
             } finally {
                 lease.release();
                 forget(stretch);

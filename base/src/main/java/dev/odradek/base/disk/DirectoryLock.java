@@ -2,7 +2,7 @@ package dev.odradek.base.disk;
 
 import java.io.IOException;
 
-/// A held lock on a directory; the lock ends with [#close()] or with the process.
+/// A lock on a directory, released by [#close()] or when the process exits.
 public interface DirectoryLock extends AutoCloseable {
     @Override
     void close() throws IOException;

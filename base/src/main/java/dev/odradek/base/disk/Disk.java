@@ -8,25 +8,27 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A file system as the log needs it. What a call wrote is durable only after [DiskFile#force];
-/// what it created, renamed or deleted only after [#syncDirectory] of the parent.
+/// The file system operations that the log needs. Written data is durable only after
+/// [DiskFile#force]. A creation, rename or deletion is durable only after [#syncDirectory] on the
+/// parent.
 public interface Disk {
-    /// Read and written at once by [#forceAgain].
+    /// The chunk size in which [#forceAgain] reads and rewrites a file.
     int REWRITTEN_BYTES = 256 * 1024;
 
-    /// What a file is opened for.
+    /// The mode in which a file is opened.
     enum Access {
         /// Reading; the file must exist.
         READ,
         /// Reading and writing; the file must exist.
         UPDATE,
-        /// Reading and writing; the file is made when it is missing.
+        /// Reading and writing; the file is created if it is missing.
         WRITE,
-        /// Reading and writing of a file that must not exist yet.
+        /// Reading and writing; the file must not exist yet.
         CREATE
     }
 
-    /// @throws java.nio.file.NoSuchFileException when the file is missing and is not to be made
+    /// @throws java.nio.file.NoSuchFileException if the file is missing and the access mode does
+    ///   not create it
     DiskFile open(Path path, Access access) throws IOException;
 
     boolean exists(Path path);
@@ -36,28 +38,29 @@ public interface Disk {
     /// @return the length of the file in bytes
     long sizeBytes(Path file) throws IOException;
 
-    /// @return the names in the directory, sorted; without those that the locale's encoding cannot
-    ///   express
+    /// @return the sorted names in the directory, excluding names that the locale's encoding cannot
+    ///   represent
     List<String> list(Path directory) throws IOException;
 
-    /// Makes the directory and its missing parents.
+    /// Creates the directory and its missing parents.
     void createDirectories(Path directory) throws IOException;
 
-    /// Renames in one step; a file at `target` is replaced.
+    /// Renames atomically, replacing any file at `target`.
     void rename(Path source, Path target) throws IOException;
 
     /// Deletes a file or an empty directory.
     ///
-    /// @return false when there was none
+    /// @return false if it did not exist
     boolean delete(Path path) throws IOException;
 
-    /// Deletes the directory and all in it; a missing one is fine.
+    /// Deletes the directory recursively. A missing directory is not an error.
     void deleteTree(Path directory) throws IOException;
 
     /// Makes the directory's own entries durable.
     void syncDirectory(Path directory) throws IOException;
 
-    /// The file system that holds `directory`, to flush many files by one call.
+    /// Returns a handle to the file system that contains `directory`, for flushing many files with
+    /// one call.
     default FileSystemFlush fileSystemFlush(Path directory) {
         return FileSystemFlush.NONE;
     }
@@ -67,24 +70,26 @@ public interface Disk {
         return new DiskActivity(directory);
     }
 
-    /// Sets space aside for a file to grow into. Its length stays what it is.
+    /// Preallocates space for a file without changing its length.
     ///
-    /// @param sizeBytes up to where, from the file's beginning
-    /// @return false when nothing was set aside: this disk cannot, or has not that much
+    /// @param sizeBytes the end of the preallocated range, from the start of the file
+    /// @return false if nothing was preallocated, because the disk does not support it or lacks the
+    ///   space
     default boolean reserve(Path file, long sizeBytes) {
         return false;
     }
 
-    /// Gives back what was set aside for a file behind its end. Nobody writes to it meanwhile.
+    /// Releases the preallocated space after the end of a file. The file must not be written
+    /// concurrently.
     ///
     /// @param sizeBytes the length of the file
     default void releaseReserve(Path file, long sizeBytes) throws IOException {}
 
-    /// Names what holds the unsynced content of `directory`: this boot of the kernel, this mount,
-    /// this device and inode. As long as the name is the same, whatever any process wrote there can
-    /// be read back, synced or not.
+    /// Identifies the page cache that holds the unflushed content of `directory`, by kernel boot,
+    /// mount, device and inode. While the value stays the same, everything that any process wrote
+    /// there can be read back, flushed or not.
     ///
-    /// @return null where that cannot be told
+    /// @return null if the identity cannot be determined
     default @Nullable String incarnation(Path directory) throws IOException {
         return null;
     }
@@ -92,8 +97,8 @@ public interface Disk {
     /// @return the whole content of a small file
     byte[] read(Path file) throws IOException;
 
-    /// Makes what was written to a file durable, whoever wrote it. What the device has refused
-    /// meanwhile is written once more.
+    /// Flushes a file, regardless of which process wrote it. If the flush reports a write-back
+    /// error, the content is rewritten.
     default void force(Path file) throws IOException {
         try (DiskFile written = open(file, Access.UPDATE)) {
             written.force(true);
@@ -102,16 +107,17 @@ public interface Disk {
         }
     }
 
-    /// As [#force(Path)], where somebody else may have been told already that the device refused
-    /// some of it: memory still has what the device lacks, and no sync would write it.
+    /// Like [#force(Path)], for a file whose write-back error may already have been reported to
+    /// another caller. The page cache then holds data that the device lacks and that no flush would
+    /// write.
     ///
-    /// @param position from which on the file is written over itself
+    /// @param position the position from which the file is rewritten in place
     default void forceAgain(Path file, long position) throws IOException {
         try (DiskFile written = open(file, Access.UPDATE)) {
             try {
                 written.force(true);
             } catch (SyncFailedException e) {
-                // That was about what is written again now.
+                // The error concerns the data that is rewritten below.
             }
             long left = written.sizeBytes() - position;
             var chunk = ByteBuffer.allocate(Math.clamp(left, 0, REWRITTEN_BYTES));
@@ -122,16 +128,16 @@ public interface Disk {
         }
     }
 
-    /// Where [#stage] writes what is to replace a file.
+    /// Returns the temporary path to which [#stage] writes the replacement of a file.
     static Path staged(Path file) {
         return file.resolveSibling(file.getFileName() + ".tmp");
     }
 
-    /// Writes what is to replace a small file beside it, as [#staged]; a [#rename] is to follow.
-    /// What a crash left of that name is deleted first: the name must not be durable with this half
-    /// there.
+    /// Writes the replacement of a small file to its [#staged] path, in preparation for a
+    /// [#rename]. A temporary file left by a crash is deleted first, so that its already durable
+    /// name cannot refer to partial content.
     ///
-    /// @param durably whether the content must be on the device when this returns
+    /// @param durably whether the content must be on the device when this method returns
     default void stage(Path file, byte[] content, boolean durably) throws IOException {
         Path staged = staged(file);
         delete(staged);
@@ -143,13 +149,14 @@ public interface Disk {
         }
     }
 
-    /// Replaces a small file so that a crash leaves either the old or the new content, and the new
-    /// one once this returns: [#stage], rename, directory sync.
+    /// Replaces a small file by [#stage], rename and directory sync. A crash leaves either the old
+    /// or the new content, and the new content once this method has returned.
     default void writeAtomically(Path file, byte[] content) throws IOException {
         try {
             stage(file, content, true);
         } catch (SyncFailedException e) {
-            // Nobody counts on this file yet: there was no room for it, and that is all.
+            // Nothing depends on the temporary file yet, so report this as an ordinary failure,
+            // such as a full disk.
             throw e.getCause() instanceof IOException cause ? cause : e;
         }
         rename(staged(file), file);
@@ -162,22 +169,22 @@ public interface Disk {
 
     long lastModifiedMs(Path path) throws IOException;
 
-    /// What lies under the name, a file or a directory.
+    /// Returns the stamp of the file or directory at `path`.
     ///
-    /// @throws java.nio.file.NoSuchFileException when there is nothing
+    /// @throws java.nio.file.NoSuchFileException if the path does not exist
     FileStamp stamp(Path path) throws IOException;
 
     void lastModifiedMs(Path path, long wallMs) throws IOException;
 
-    /// Bytes that this process may still write where `path` lies.
+    /// Returns the bytes available to this process on the file system that contains `path`.
     long usableBytes(Path path) throws IOException;
 
-    /// Size in bytes of the file system where `path` lies.
+    /// Returns the size in bytes of the file system that contains `path`.
     long totalBytes(Path path) throws IOException;
 
-    /// Takes the exclusive lock that keeps other processes out.
+    /// Acquires an exclusive lock against other processes.
     ///
-    /// @param file the lock file; made when missing, left behind
-    /// @return null when another process, or another holder in this one, has it
+    /// @param file the lock file; created if missing, and never deleted
+    /// @return null if another process, or another holder in this process, has the lock
     @Nullable DirectoryLock tryLock(Path file) throws IOException;
 }

@@ -64,13 +64,14 @@ public final class DiskActivity {
         return stall;
     }
 
-    /// For how long the directory has been stalled; 0 while it responds.
+    /// Returns how long the directory has been stalled, or 0 if it is responsive.
     public long stalledMs() {
         Stall current = stall;
         return current == null ? 0 : current.durationMs();
     }
 
-    /// Records the start of a call. If all slots are taken, the older calls stand for this one.
+    /// Records the start of a call. If all slots are taken, the call is not recorded; the older
+    /// calls reveal any stall.
     Call begin(DiskOperation operation, Path file) {
         var call = new Call(operation, file);
         long first = Thread.currentThread().threadId();
@@ -102,9 +103,9 @@ public final class DiskActivity {
         wakeWatchdog = task;
     }
 
-    /// Ends the sampling until the next call begins.
+    /// Suspends sampling until the next call begins.
     ///
-    /// @return false if a call is in flight, so that the watchdog must go on
+    /// @return false if a call is in flight, in which case the watchdog must continue
     boolean trySleep() {
         sampling.set(false);
         return calls().isEmpty() || !sampling.compareAndSet(false, true);

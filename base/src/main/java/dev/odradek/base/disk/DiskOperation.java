@@ -2,7 +2,7 @@ package dev.odradek.base.disk;
 
 import java.util.Locale;
 
-/// The kinds of file system calls that a stall report tells apart.
+/// The kinds of file system calls that a stall report distinguishes.
 public enum DiskOperation {
     OPEN,
     CLOSE,

@@ -7,20 +7,21 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Set;
 
-/// What kind of failure an [IOException] tells of. The JDK gives the reason as the operating
-/// system's text only, which may be in the language of the user's locale.
+/// The kind of failure that an [IOException] reports. The JDK provides the cause only as the
+/// operating system's error text, which may be localized.
 public enum DiskTrouble {
-    /// The file system, or what this user may have of it, is full (ENOSPC, EDQUOT): nothing is
-    /// broken, and it passes when something is deleted.
+    /// The file system or the user's quota is full (ENOSPC, EDQUOT). Nothing is damaged, and the
+    /// condition clears when files are deleted.
     FULL,
-    /// This process, or the machine, has no descriptors left (EMFILE, ENFILE): the disk is fine.
+    /// The process or the machine has run out of file descriptors (EMFILE, ENFILE). The disk is
+    /// healthy.
     NO_DESCRIPTORS,
-    /// A file is not there.
+    /// A file does not exist.
     MISSING,
-    /// Anything else, EIO before all: what was written before cannot be counted on.
+    /// Any other error, most notably EIO. Previously written data cannot be trusted.
     BROKEN;
 
-    // Of Linux, on all machines that Java runs on.
+    // Linux error numbers, which are the same on all architectures that Java supports.
     private static final int ENFILE = 23;
     private static final int EMFILE = 24;
     private static final int ENOSPC = 28;
@@ -31,13 +32,14 @@ public enum DiskTrouble {
     private static final Set<String> DESCRIPTOR_TEXTS =
             Set.of("Too many open files", "Too many open files in system");
 
-    /// The texts in the language of the locale; looked up when something else than English is met.
+    /// The error texts in the language of the locale, looked up only if a text does not match the
+    /// English ones.
     private static final class Localised {
         static final List<String> FULL_TEXTS = LinuxErrors.texts(ENOSPC, EDQUOT);
         static final List<String> DESCRIPTOR_TEXTS = LinuxErrors.texts(EMFILE, ENFILE);
     }
 
-    /// The worst that `failure`, or what was suppressed while it was handled, tells of.
+    /// Returns the most severe kind among `failure` and its suppressed exceptions.
     public static DiskTrouble of(IOException failure) {
         DiskTrouble worst = ofOne(failure);
         for (Throwable suppressed : failure.getSuppressed()) {
@@ -57,7 +59,7 @@ public enum DiskTrouble {
             return NO_DESCRIPTORS;
         }
         if (failure instanceof SyncFailedException) {
-            // What was taken for written is lost, whatever the reason.
+            // Data that was assumed to be written is lost, regardless of the cause.
             return BROKEN;
         }
         String reason =
@@ -76,7 +78,7 @@ public enum DiskTrouble {
         return BROKEN;
     }
 
-    /// Whether what failed may simply be tried again later.
+    /// Whether the failed operation can simply be retried later.
     public boolean passes() {
         return this == FULL || this == NO_DESCRIPTORS;
     }

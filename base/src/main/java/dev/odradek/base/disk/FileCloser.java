@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes the cached files of one directory. A close can block like any other call, so neither an
-/// event loop nor a thread that works for another directory makes it. Thread-safe.
+/// Closes the cached files of one directory. A close can block like any other call, so it never
+/// runs on an event loop or on a thread that works for another directory. Thread-safe.
 final class FileCloser {
     private static final Logger log = LoggerFactory.getLogger(FileCloser.class);
 
@@ -20,7 +20,7 @@ final class FileCloser {
     private final Queue<DiskFile> queued = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /// @param workers of this directory
+    /// @param workers the workers of this directory
     FileCloser(Path directory, TaskExecutor workers) {
         this.directory = directory;
         this.workers = workers;
@@ -30,7 +30,8 @@ final class FileCloser {
         return directory;
     }
 
-    /// Closes a file that the caller has used: at once, unless the caller owns an event loop.
+    /// Closes a file that the caller has used: immediately, or on a worker if the caller owns an
+    /// event loop.
     void close(DiskFile file) {
         if (LoopThread.isOwner()) {
             enqueue(file);
@@ -40,7 +41,7 @@ final class FileCloser {
         }
     }
 
-    /// Leaves the file to the next [#closeQueued] or [#closeQueuedSoon].
+    /// Queues the file for the next [#closeQueued] or [#closeQueuedSoon].
     void enqueue(DiskFile file) {
         queued.add(file);
     }
@@ -71,8 +72,9 @@ final class FileCloser {
         try {
             file.close();
         } catch (IOException e) {
-            // Nothing depends on close: what had to be durable was forced before.
-            log.warn("Closing {} failed: {}", file.path(), e.toString());
+            // Nothing depends on the close, because data that must be durable has already been
+            // flushed.
+            log.warn("Failed to close {}: {}", file.path(), e.toString());
         }
     }
 }

@@ -3,8 +3,8 @@ package dev.odradek.base.disk;
 import dev.odradek.base.check.Invariant;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A counted share in an open file. The last release closes it, through its [FileCloser]. Any
-/// thread.
+/// A reference-counted handle to an open file. The last release closes the file through its
+/// [FileCloser]. Thread-safe.
 public final class FileLease {
     private final DiskFile file;
     private final FileCloser closer;
@@ -15,25 +15,25 @@ public final class FileLease {
         this.file = file;
     }
 
-    /// The file; valid until the caller's reference is released.
+    /// Returns the file, which is valid until the caller releases its reference.
     public DiskFile file() {
         return file;
     }
 
     /// Adds a reference to a lease that the caller already holds.
     public FileLease retain() {
-        Invariant.check(tryRetain(), "lease of %s was retained after its end", file.path());
+        Invariant.check(tryRetain(), "lease of %s was retained after its last release", file.path());
         return this;
     }
 
-    /// Gives one reference back.
+    /// Releases one reference.
     public void release() {
         if (releasesLast()) {
             closer.close(file);
         }
     }
 
-    /// As [#release], but only queues the close.
+    /// Like [#release], but only queues the close.
     void releaseWithoutClosing() {
         if (releasesLast()) {
             closer.enqueue(file);
@@ -43,7 +43,7 @@ public final class FileLease {
     private boolean releasesLast() {
         int left = references.decrementAndGet();
         if (left < 0) {
-            Invariant.check(false, "lease of %s was released once too often", file.path());
+            Invariant.check(false, "lease of %s was released too many times", file.path());
         }
         return left == 0;
     }

@@ -8,21 +8,21 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Which pages of an open file are in memory. Who can tell depends on its file system; the first
-/// that answers counts.
+/// Determines which pages of an open file are in memory. The mechanism depends on the file system;
+/// the first that gives a result is used.
 ///
-/// | asked | answers for |
+/// | mechanism | works for |
 /// | --- | --- |
-/// | [LinuxPages] | most; not for overlayfs, nor for tmpfs before Linux 6.5 |
-/// | `mincore(2)`, by the JDK | all files of the page cache, but takes a mapping |
-/// | [LoadedStretches] | file systems that keep files elsewhere, as ZFS does |
+/// | [LinuxPages] | most file systems; not overlayfs, nor tmpfs before Linux 6.5 |
+/// | `mincore(2)`, through the JDK | all files in the page cache, but needs a mapping |
+/// | [LoadedStretches] | file systems with their own cache, such as ZFS |
 ///
 /// Threads: any.
 final class FilePages {
     private static final int LOAD_BYTES = 128 * 1024;
-    // What a device may take at once, if not more.
+    // The size of each read-ahead hint, small enough for a device to accept at once.
     private static final long ADVICE_BYTES = 512 * 1024;
-    // No error numbers, which are small.
+    // Sentinels that cannot collide with negated error numbers, which are small.
     private static final int UNOPENED = Integer.MIN_VALUE;
     private static final int REFUSED = UNOPENED + 1;
     private static final int CLOSED = UNOPENED + 2;
@@ -30,14 +30,16 @@ final class FilePages {
     private final Path path;
     private final FileChannel channel;
     private volatile int descriptor = UNOPENED;
-    // Whether an event loop has needed the descriptor, which it must not open itself.
+    // Whether an event loop has needed the descriptor. An event loop must not open it.
     private volatile boolean isDescriptorWanted;
-    // Whether `mincore` said no, and nobody has found out yet whether it ever says yes.
+    // Whether `mincore` reported a missing page, and it is not yet known whether it works for this
+    // file.
     private volatile boolean inDoubt;
     private volatile @Nullable LoadedStretches loaded;
-    // Whether what was asked for last was there: readers go on where they were.
+    // Whether the last queried range was resident, which predicts the next read of a sequential
+    // reader.
     private volatile boolean expected;
-    // Whether the file system cannot read without a wait.
+    // Whether the file system does not support non-blocking reads.
     private volatile boolean alwaysWaits;
 
     FilePages(Path path, FileChannel channel) {
@@ -45,10 +47,10 @@ final class FilePages {
         this.channel = channel;
     }
 
-    /// As [DiskFile#isResident].
+    /// See [DiskFile#isResident].
     boolean areResident(long position, long sizeBytes) {
         if (!LinuxPages.isFound()) {
-            // The first load finds out.
+            // The first load links the native calls.
             return false;
         }
         LoadedStretches known = loaded;
@@ -80,10 +82,12 @@ final class FilePages {
         return mapped;
     }
 
-    /// Fills `target` in one call, where its content is probably in memory. Where it is not, this
-    /// costs more than to ask first, and is not tried again before somebody who asked was told yes.
+    /// Fills `target` with one non-blocking read if the data is probably in memory. A miss costs
+    /// more than checking first, so after a miss the read is not tried again until a residency
+    /// check succeeds.
     ///
-    /// @return false when it was not tried or not all of it was there; `target` is as it was then
+    /// @return false if the read was not tried or some data was missing, in which case `target` is
+    ///   unchanged
     boolean read(ByteBuffer target, long position) {
         int from = descriptor;
         boolean isWorthATry = expected && !alwaysWaits && from >= 0;
@@ -107,12 +111,12 @@ final class FilePages {
                     && channel.map(FileChannel.MapMode.READ_ONLY, position, sizeBytes, arena)
                             .isLoaded();
         } catch (IOException | UnsupportedOperationException e) {
-            // The one who reads will find out, elsewhere.
+            // The actual read reports the error, on another thread.
             return false;
         }
     }
 
-    /// Opens the descriptor if an event loop has needed it. Called by a reader that may wait.
+    /// Opens the descriptor if an event loop has needed it. Called by a reader that may block.
     void openWantedDescriptor() {
         LinuxPages linux = isDescriptorWanted ? LinuxPages.get() : null;
         if (linux != null) {
@@ -121,13 +125,13 @@ final class FilePages {
         }
     }
 
-    /// Whether [#wereRead] wants to know of reads.
+    /// Whether reads should be reported to [#wereRead].
     boolean areInDoubt() {
         return inDoubt;
     }
 
-    /// Somebody has read this just now: a page of it that still is said to be missing always will
-    /// be.
+    /// Records a range that was just read. If `mincore` still reports it as missing, `mincore` does
+    /// not work for this file.
     void wereRead(long position, long sizeBytes) {
         if (sizeBytes <= 0) {
             return;
@@ -156,12 +160,12 @@ final class FilePages {
         try {
             return channel.size();
         } catch (IOException e) {
-            // The one who reads will find out.
+            // The actual read reports the error.
             return 0;
         }
     }
 
-    /// As [DiskFile#load].
+    /// See [DiskFile#load].
     void load(long position, long sizeBytes) throws IOException {
         LinuxPages linux = LinuxPages.get();
         long end = Math.min(position + sizeBytes, channel.size());
@@ -171,8 +175,8 @@ final class FilePages {
                 linux.willNeed(asked, at, Math.min(ADVICE_BYTES, end - at));
             }
         }
-        // One page of each stretch is waited for; reading all of them would copy them, and make
-        // them look more wanted than they are.
+        // Wait for only one page of each chunk. Reading every page would copy the data and make the
+        // pages look hotter than they are.
         var one = ByteBuffer.allocateDirect(1);
         for (long at = position; at < end; at += LOAD_BYTES) {
             long until = Math.min(at + LOAD_BYTES, end);
@@ -199,8 +203,8 @@ final class FilePages {
         }
     }
 
-    /// A descriptor of our own, since the channel does not tell its; made when first wanted, unless
-    /// the name may be another file's by then.
+    /// Returns a separate descriptor, because the channel does not expose its own. It is opened on
+    /// first use, unless the path may refer to a different file by then.
     private int descriptor(LinuxPages linux) {
         int known = descriptor;
         if (known != UNOPENED) {
@@ -219,7 +223,7 @@ final class FilePages {
         return descriptor;
     }
 
-    /// As [DiskFile#losesName].
+    /// See [DiskFile#losesName].
     synchronized void losesName() {
         if (descriptor == UNOPENED) {
             descriptor = REFUSED;

@@ -1,9 +1,10 @@
 package dev.odradek.base.disk;
 
-/// Which file lies under a name, and when it last changed: whatever writes to a file, or to a
-/// directory's list of names, changes its stamp.
+/// The identity and modification time of the file at a path. Any write to a file, or change to a
+/// directory's entries, changes the stamp.
 ///
-/// @param inode of the file; another one of the same name has another, as long as the first exists
-/// @param modifiedNs time of the last change, ns since 1970
-/// @param sizeBytes of a file; of a directory whatever the file system says
+/// @param inode the inode number; a replacement file has a different one as long as the original
+///   exists
+/// @param modifiedNs the time of the last change, in nanoseconds since the epoch
+/// @param sizeBytes the size of a file; for a directory, the value that the file system reports
 public record FileStamp(long inode, long modifiedNs, long sizeBytes) {}

@@ -2,13 +2,14 @@ package dev.odradek.base.disk;
 
 import java.io.Closeable;
 
-/// Makes durable, by one call, what all files of one file system hold.
+/// Flushes all files of one file system with a single call.
 ///
-/// A write-back that fails is reported once to each descriptor that was open when it failed, and
-/// not at all to one that is opened after another process has been told. So [#watch] opens one that
-/// is kept.
+/// A write-back error is reported once to each descriptor that was open when it occurred, and never
+/// to a descriptor opened after another process has seen the error. [#watch] therefore opens a
+/// descriptor and keeps it.
 public interface FileSystemFlush extends Closeable {
-    /// Where no such call can be relied on: each file is forced by itself.
+    /// The implementation for systems without a reliable call, where each file must be flushed
+    /// individually.
     FileSystemFlush NONE =
             new FileSystemFlush() {
                 @Override
@@ -20,15 +21,16 @@ public interface FileSystemFlush extends Closeable {
                 public void close() {}
             };
 
-    /// Begins to notice failures, unless it has. Takes some ten ms the first time in a process, so
-    /// no start should wait for it.
+    /// Starts tracking write-back errors, unless already started. The first call in a process takes
+    /// tens of milliseconds, so startup should not wait for it.
     default void watch() {}
 
-    /// Writes everything that the file system has in memory to its device.
+    /// Writes all dirty data of the file system to its device.
     ///
-    /// @return whether all that was written since [#watch] is durable for certain; false before
-    ///   that, and where the file system does not report every failure, or has reported one: then
-    ///   each file is to be forced by itself, which tells whether it is hurt
+    /// @return whether everything written since [#watch] is guaranteed to be durable. Returns false
+    ///   before [#watch], and if the file system does not report every error or has reported one.
+    ///   The caller must then flush each file individually, which reveals whether that file is
+    ///   affected
     boolean flush();
 
     @Override

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Open files, bounded in number whatever the number of partitions. Whoever needs a file leases it;
-/// a file that falls out of the cache is closed when its last lease ends, so at most the capacity
-/// plus the leases held at one moment are open.
+/// A cache of open files whose size is independent of the number of partitions. Callers lease
+/// files. An evicted file is closed when its last lease is released, so the number of open files is
+/// at most the capacity plus the current leases.
 ///
-/// Where the process runs out of descriptors all the same, files that nobody leases are closed and
-/// the call is made once more.
+/// If the process still runs out of descriptors, some files without leases are closed and the open
+/// is retried once.
 ///
-/// No lock is held while a file is opened or closed, and a lease of an open file takes none. A
-/// directory that stalls therefore blocks only callers that need one of its files.
+/// No lock is held while a file is opened or closed, and leasing an open file takes no lock. A
+/// stalled directory therefore blocks only callers that need one of its files.
 public final class HandleCache implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HandleCache.class);
-    // Of the files that it keeps, the cache gives up one in so many to go on.
+    // When descriptors run out, the cache evicts one in this many files.
     private static final int SHARE_GIVEN_UP = 4;
 
     private final Disk disk;
@@ -37,7 +37,7 @@ public final class HandleCache implements AutoCloseable {
     private final FileCloser closerOfOthers = new FileCloser(Path.of(""), Runnable::run);
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
-    /// @param filesMax files kept open while nobody leases them; at least 1
+    /// @param filesMax the number of files kept open without a lease; at least 1
     public HandleCache(Disk disk, int filesMax) {
         this.disk = disk;
         this.leases =
@@ -52,8 +52,8 @@ public final class HandleCache implements AutoCloseable {
         return disk;
     }
 
-    /// From now on `workers` close the files below `directory` where the caller must not wait for
-    /// that directory. Call it before its files are leased.
+    /// Registers the `workers` that close files below `directory` when the caller must not block on
+    /// that directory. Call this before leasing its files.
     public void closeWith(Path directory, TaskExecutor workers) {
         closers.removeIf(closer -> closer.directory().equals(directory));
         closers.add(new FileCloser(directory, workers));
@@ -61,18 +61,18 @@ public final class HandleCache implements AutoCloseable {
         closers.sort(Comparator.comparing(FileCloser::directory).reversed());
     }
 
-    /// Leases the file for reading and writing, opened (and made when missing) if it is not open
-    /// already.
+    /// Leases the file for reading and writing. Opens the file if necessary, and creates it if it
+    /// is missing.
     ///
-    /// @return a lease with one reference that the caller releases
+    /// @return a lease with one reference, which the caller must release
     public FileLease lease(Path path) throws IOException {
         return lease(path, Disk.Access.WRITE);
     }
 
-    /// As [#lease(Path)], but a missing file is not made: for readers that may race with a
+    /// Like [#lease(Path)], but does not create a missing file. For readers that may race with a
     /// deletion.
     ///
-    /// @throws java.nio.file.NoSuchFileException when the file is missing
+    /// @throws java.nio.file.NoSuchFileException if the file is missing
     public FileLease leaseExisting(Path path) throws IOException {
         return lease(path, Disk.Access.UPDATE);
     }
@@ -112,8 +112,8 @@ public final class HandleCache implements AutoCloseable {
         }
     }
 
-    /// Caches a handle, unless its file was forgotten while it was opened or another thread was
-    /// faster. Then the handle is closed with the caller's lease.
+    /// Caches a handle, unless the path was invalidated during the open or another thread cached a
+    /// handle first. In those cases the handle is closed with the caller's lease.
     private void keep(Path path, Object token, FileLease lease) {
         opening.compute(
                 path,
@@ -139,8 +139,8 @@ public final class HandleCache implements AutoCloseable {
         return closerOfOthers;
     }
 
-    /// The caller closes those of the directory that it waits for anyway, which keeps a directory
-    /// from opening files faster than they are closed.
+    /// Closes evicted files. The caller closes those of the directory that it already blocks on,
+    /// which keeps a directory from opening files faster than they are closed.
     private void closeEvicted(FileCloser own) {
         own.closeQueued();
         closerOfOthers.closeQueued();
@@ -149,28 +149,26 @@ public final class HandleCache implements AutoCloseable {
 
     private void giveUpSome() {
         warnOnce.warn(
-                "The process has run out of file descriptors and closes files that it would"
-                        + " have kept open: raise the limit of open files (ulimit -n, LimitNOFILE),"
-                        + " or lower odradek.open.files.max (logged once)");
+                "The process ran out of file descriptors, so cached files are being closed." + " Raise the open files limit (ulimit -n, LimitNOFILE) or lower" + " odradek.open.files.max (logged once)");
         int count = (int) (leases.estimatedSize() / SHARE_GIVEN_UP) + 1;
         leases.policy()
                 .eviction()
                 .ifPresent(bound -> leases.invalidateAll(bound.coldest(count).keySet()));
     }
 
-    /// Forgets the file: its handle is closed when the last lease ends. For files that were
-    /// renamed, deleted or replaced.
+    /// Removes a renamed, deleted or replaced file from the cache. Its handle is closed when the
+    /// last lease is released.
     public void forget(Path path) {
         opening.remove(path);
         leases.invalidate(path);
     }
 
-    /// Open files that the cache knows of.
+    /// Returns the number of cached open files.
     public long size() {
         return leases.estimatedSize();
     }
 
-    /// Forgets all files.
+    /// Removes all files from the cache.
     @Override
     public void close() {
         leases.invalidateAll();
@@ -186,7 +184,7 @@ public final class HandleCache implements AutoCloseable {
         }
         lease.file().losesName();
         if (cause.wasEvicted()) {
-            // Under the cache's eviction lock, on the thread of any caller.
+            // This runs under the cache's eviction lock, on the thread of an arbitrary caller.
             lease.releaseWithoutClosing();
         } else {
             lease.release();

@@ -13,10 +13,10 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of the C library that the JDK does not offer, and descriptors to call them with. Each
-/// is linked when it is first found, which takes its time.
+/// C library functions that the JDK does not expose, and the file descriptors to call them with.
+/// Each function is linked on first lookup, which is slow.
 final class LinuxCalls {
-    /// What [#NOTES_ERRNO] makes a call take as its first argument.
+    /// The layout of the first argument of a call that is linked with [#NOTES_ERRNO].
     static final StructLayout STATE = Linker.Option.captureStateLayout();
 
     static final Linker.Option NOTES_ERRNO = Linker.Option.captureCallState("errno");
@@ -25,7 +25,7 @@ final class LinuxCalls {
             STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
     private static final int O_CLOEXEC = 0x80000;
 
-    /// Of paths and of the system's messages, as the JDK itself writes and reads them.
+    /// The encoding that the JDK uses for paths and system error messages.
     static final Charset ENCODING =
             Charset.forName(System.getProperty("sun.jnu.encoding", ""), Charset.defaultCharset());
 
@@ -47,8 +47,8 @@ final class LinuxCalls {
         return System.getProperty("os.name", "").equals("Linux");
     }
 
-    /// @return null where there is no such function, or where it is not Linux's
-    // Native calls are what this is for.
+    /// @return null if the function does not exist or the OS is not Linux
+    // Native calls are the purpose of this class.
     @SuppressWarnings("restricted")
     static @Nullable MethodHandle find(
             String name, FunctionDescriptor type, Linker.Option... options) {
@@ -62,12 +62,12 @@ final class LinuxCalls {
                 .orElse(null);
     }
 
-    /// The error of the last call that was given `state`.
+    /// Returns the error number of the last call that was given `state`.
     static int errno(MemorySegment state) {
         return (int) ERRNO.get(state, 0L);
     }
 
-    /// A path as the C library takes it.
+    /// Converts a path to a C string.
     static MemorySegment path(Arena arena, Path path) {
         byte[] name = path.toString().getBytes(ENCODING);
         MemorySegment text = arena.allocate(name.length + 1L);
@@ -75,14 +75,14 @@ final class LinuxCalls {
         return text;
     }
 
-    /// Opens a file, not to be inherited by child processes.
+    /// Opens a file with `O_CLOEXEC`.
     ///
-    /// @param flags `O_RDONLY` and the like
-    /// @return a descriptor to be [#close]d; the negative error number when that failed
+    /// @param flags open flags such as `O_RDONLY`
+    /// @return a descriptor to pass to [#close], or the negated error number on failure
     static int open(Path file, int flags) {
         MethodHandle open = Descriptors.OPEN;
         if (open == null || Descriptors.CLOSE == null) {
-            throw new IllegalStateException("open: no such call");
+            throw new IllegalStateException("The native call open is not available");
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
@@ -96,7 +96,7 @@ final class LinuxCalls {
     static void close(int descriptor) {
         MethodHandle close = Descriptors.CLOSE;
         if (close == null) {
-            throw new IllegalStateException("close: no such call");
+            throw new IllegalStateException("The native call close is not available");
         }
         try {
             int _ = (int) close.invokeExact(descriptor);
@@ -105,7 +105,8 @@ final class LinuxCalls {
         }
     }
 
-    /// What is to be thrown when the call itself threw, which no error of the system makes it do.
+    /// Returns the exception to throw if a downcall itself threw, which a system error never
+    /// causes.
     static RuntimeException broken(String call, Throwable cause) {
         if (cause instanceof Error error) {
             throw error;

@@ -9,14 +9,14 @@ import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What `strerror(3)` says, as the JDK puts it into its exceptions.
+/// The error texts of `strerror(3)`, as they appear in the JDK's exceptions.
 final class LinuxErrors {
     private static final long TEXT_BYTES_MAX = 1024;
 
     private LinuxErrors() {}
 
-    /// @return the texts of the error numbers; empty where they cannot be told
-    // The layout of the text is taken at its word.
+    /// @return the texts of the error numbers, or an empty list if they are unavailable
+    // The size of the returned string is assumed, not checked.
     @SuppressWarnings("restricted")
     static List<String> texts(int... numbers) {
         MethodHandle strerror =

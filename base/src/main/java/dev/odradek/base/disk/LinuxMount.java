@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Which boot, mount, device and inode a directory is, by `statx(2)`. The unique mount id came with
-/// Linux 6.8; an older kernel's ids are used again, and prove nothing.
+/// Identifies the boot, mount, device and inode of a directory with `statx(2)`. Unique mount IDs
+/// require Linux 6.8; older kernels reuse mount IDs, which makes them useless here.
 final class LinuxMount {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int AT_FDCWD = -100;
@@ -41,7 +41,7 @@ final class LinuxMount {
                                 ValueLayout.ADDRESS));
     }
 
-    /// @return null where the kernel cannot tell
+    /// @return null if the kernel does not provide the information
     static @Nullable String incarnation(Path directory) throws IOException {
         MethodHandle statx = Statx.CALL;
         if (statx == null || !Files.isReadable(BOOT_ID)) {

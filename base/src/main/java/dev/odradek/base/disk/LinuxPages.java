@@ -11,35 +11,35 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Linux's page cache, asked and advised by descriptor.
+/// Queries and advises the Linux page cache by file descriptor.
 ///
-/// | call | what for |
+/// | call | purpose |
 /// | --- | --- |
-/// | `cachestat(2)`, Linux 6.5 | how many pages of a range are there, those under way included |
-/// | `preadv2(2)` with `RWF_NOWAIT` | whether the content of a page is there; reads it |
-/// | `posix_fadvise(2)` | begins to bring a range in |
+/// | `cachestat(2)`, Linux 6.5 | counts the cached pages of a range, including pages still being read |
+/// | `preadv2(2)` with `RWF_NOWAIT` | reads a page only if its content is available |
+/// | `posix_fadvise(2)` | starts loading a range |
 ///
-/// The second alone would do, page by page, but where a page is missing it begins to read ahead on
-/// the caller's time; so it is asked only where the first found something. A file system that does
-/// not know `RWF_NOWAIT` may keep its pages where the first does not look, as overlayfs does: there
-/// only a yes counts.
+/// `preadv2` alone would suffice, page by page, but on a missing page it starts read-ahead on the
+/// caller's thread. It is therefore called only where `cachestat` found pages. A file system
+/// without `RWF_NOWAIT` may keep its pages where `cachestat` does not look, as overlayfs does, so
+/// there only a positive result is trusted.
 final class LinuxPages {
-    /// Of a range: what the page cache is known to have of it.
+    /// Whether a range is in the page cache.
     enum Answer {
         THERE,
         MISSING,
-        /// These calls cannot tell.
+        /// These calls cannot determine the residency.
         UNTOLD
     }
 
-    /// What is read at once arrives at once, more or less: one page of so many bytes is asked for
-    /// its content.
+    /// Pages that are read together arrive at about the same time, so only one page per this many
+    /// bytes is probed.
     private static final int SAMPLE_BYTES = 128 * 1024;
 
     private static final long CACHESTAT = 451;
     private static final int O_RDONLY = 0;
     private static final int RWF_NOWAIT = 8;
-    // Behind the end of any file, where nothing is ever read ahead.
+    // A position past the end of any file, where a read never triggers read-ahead.
     private static final long FAR = 1L << 62;
     private static final int WILLNEED = 3;
     private static final int EAGAIN = 11;
@@ -51,7 +51,7 @@ final class LinuxPages {
     private final ThreadLocal<Scratch> scratch = ThreadLocal.withInitial(Scratch::new);
     private volatile boolean counts = true;
 
-    /// Memory for arguments; each thread has its own, for good.
+    /// Native memory for call arguments. Each thread keeps its own instance for its lifetime.
     private static final class Scratch {
         private final Arena arena = Arena.ofAuto();
         final MemorySegment state = arena.allocate(LinuxCalls.STATE);
@@ -77,14 +77,14 @@ final class LinuxPages {
 
     private static volatile boolean found;
 
-    /// Finds the calls when first asked, which takes a tenth of a second: not for an event loop.
+    /// Links the calls on first use, which takes about 100 ms and must not happen on an event loop.
     ///
-    /// @return null where there are no such calls
+    /// @return null if the calls are not available
     static @Nullable LinuxPages get() {
         return Found.INSTANCE;
     }
 
-    /// Whether [#get] answers at once.
+    /// Whether [#get] returns immediately.
     static boolean isFound() {
         return found;
     }
@@ -97,7 +97,7 @@ final class LinuxPages {
         this.syscall = syscall;
     }
 
-    /// @param counts whether `cachestat` is tried
+    /// @param counts whether to try `cachestat`
     static @Nullable LinuxPages find(boolean counts) {
         String arch = System.getProperty("os.arch", "");
         if (!(arch.equals("amd64") || arch.equals("aarch64"))) {
@@ -153,7 +153,7 @@ final class LinuxPages {
         }
     }
 
-    /// Makes each call once, since the first takes long.
+    /// Invokes each call once, because the first invocation is slow.
     private void rehearse() {
         int descriptor = open(Path.of("/"));
         if (descriptor >= 0) {
@@ -166,7 +166,7 @@ final class LinuxPages {
 
     /// Opens a file for the other calls.
     ///
-    /// @return a descriptor to be [#close]d; negative when that failed
+    /// @return a descriptor to pass to [#close], or a negative value on failure
     int open(Path file) {
         return LinuxCalls.open(file, O_RDONLY);
     }
@@ -175,15 +175,14 @@ final class LinuxPages {
         LinuxCalls.close(descriptor);
     }
 
-    /// Whether a read of the range finds all of it in memory. Beyond the end of the file nothing
-    /// is.
+    /// Checks whether the whole range is in memory. Nothing beyond the end of the file is resident.
     Answer ask(int descriptor, long position, long sizeBytes) {
         long first = position - position % pageBytes;
         long end = position + sizeBytes;
         if (!areThere(descriptor, first, end)) {
             return content(descriptor, FAR) == Answer.UNTOLD ? Answer.UNTOLD : Answer.MISSING;
         }
-        // Without the count each page is asked.
+        // Without `cachestat`, every page is probed.
         boolean counted = counts;
         long step = counted ? SAMPLE_BYTES : pageBytes;
         Answer answer = Answer.THERE;
@@ -210,7 +209,7 @@ final class LinuxPages {
             throw LinuxCalls.broken("cachestat", e);
         }
         if (status != 0) {
-            // An older kernel, or one that forbids it.
+            // The kernel is too old for `cachestat`, or forbids it.
             counts = false;
             return true;
         }
@@ -218,17 +217,17 @@ final class LinuxPages {
         return mine.counted.get(ValueLayout.JAVA_LONG, 0) >= pages;
     }
 
-    /// Of the page at `at`; nothing is read ahead where it is there.
+    /// Probes the page at `at`. A resident page triggers no read-ahead.
     private Answer content(int descriptor, long at) {
         Scratch mine = scratch.get();
         long count = readNow(mine, descriptor, mine.vector, at);
         return count > 0 ? Answer.THERE : answer(mine, count);
     }
 
-    /// Fills a direct buffer, where that does not wait.
+    /// Fills a direct buffer if that is possible without blocking.
     ///
-    /// @return MISSING when not all of it was in memory, UNTOLD when that cannot be done; the
-    ///   buffer's position is as it was then
+    /// @return MISSING if some data was not in memory, or UNTOLD if non-blocking reads are
+    ///   unsupported; in both cases the buffer's position is unchanged
     Answer read(int descriptor, ByteBuffer target, long position) {
         Scratch mine = scratch.get();
         int sizeBytes = target.remaining();
@@ -249,8 +248,9 @@ final class LinuxPages {
                 : Answer.UNTOLD;
     }
 
-    /// @param vector where to read to; source: readv(2)
-    /// @return bytes read; negative when there were none, and `mine` has the reason
+    /// @param vector the destination `iovec`; source: readv(2)
+    /// @return the number of bytes read, or a negative value on failure, with the error number in
+    ///   `mine`
     private long readNow(Scratch mine, int descriptor, MemorySegment vector, long position) {
         try {
             return (long)

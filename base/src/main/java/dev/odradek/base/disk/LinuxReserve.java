@@ -8,8 +8,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Blocks behind the end of a file, by `fallocate(2)` with `FALLOC_FL_KEEP_SIZE` and `truncate(2)`,
-/// which the JDK does not offer.
+/// Preallocates and releases blocks after the end of a file, with `fallocate(2)`
+/// (`FALLOC_FL_KEEP_SIZE`) and `truncate(2)`, which the JDK does not expose.
 final class LinuxReserve {
     private static final int O_RDWR = 2;
     private static final int KEEP_SIZE = 1;
@@ -26,7 +26,7 @@ final class LinuxReserve {
         static final @Nullable LinuxReserve INSTANCE = find();
     }
 
-    /// @return null where there are no such calls
+    /// @return null if the calls are not available
     static @Nullable LinuxReserve get() {
         return Found.INSTANCE;
     }
@@ -64,9 +64,9 @@ final class LinuxReserve {
         }
     }
 
-    /// Gives back the blocks behind the end of a file.
+    /// Releases the blocks after the end of a file.
     ///
-    /// @param sizeBytes its length
+    /// @param sizeBytes the length of the file
     void release(Path file, long sizeBytes) throws IOException {
         int status;
         try (Arena arena = Arena.ofConfined()) {
@@ -75,7 +75,7 @@ final class LinuxReserve {
             throw LinuxCalls.broken("truncate", e);
         }
         if (status != 0) {
-            throw new IOException(file + ": truncate to " + sizeBytes + " bytes failed");
+            throw new IOException("Failed to truncate " + file + " to " + sizeBytes + " bytes");
         }
     }
 }

@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `syncfs(2)`, which the JDK does not offer, on a descriptor that is kept.
+/// Calls `syncfs(2)`, which the JDK does not expose, on a long-lived descriptor.
 ///
 /// | since | what `syncfs` reports |
 /// | --- | --- |
 /// | Linux 5.8 | a failed write-back of any file, to each descriptor that was open before |
-/// | Linux 5.17 | also what the file system itself could not write, such as its journal |
+/// | Linux 5.17 | also the file system's own failed writes, such as to its journal |
 ///
-/// A file system that has shut itself down is read-only, and `syncfs` has nothing to do there and
-/// succeeds; so `fsync` on the same descriptor is asked, too.
+/// A file system that has shut itself down is read-only, and `syncfs` succeeds on it because there
+/// is nothing to write. `fsync` is therefore called on the same descriptor too.
 ///
-/// Overlayfs does not pass on what the file system below it reports; of other file systems it is
-/// not known.
+/// Overlayfs does not propagate the errors of the underlying file system. The behavior of unlisted
+/// file systems is unknown.
 final class LinuxSync implements FileSystemFlush {
     private static final Logger log = LoggerFactory.getLogger(LinuxSync.class);
     private static final int O_RDONLY = 0;
     private static final int NOT_OPEN = -1;
-    // The last has no device that could refuse anything.
+    // tmpfs has no device that could fail a write.
     private static final Set<String> REPORTING_FILE_SYSTEMS =
             Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "tmpfs");
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})");
@@ -54,7 +54,7 @@ final class LinuxSync implements FileSystemFlush {
     private final Path directory;
     private int descriptor = NOT_OPEN;
     private boolean closed;
-    // Null until the first flush has found out.
+    // Null until the first flush has determined it.
     private @Nullable Boolean reportsAll;
 
     private LinuxSync(Path directory) {
@@ -74,7 +74,7 @@ final class LinuxSync implements FileSystemFlush {
         if (opened >= 0) {
             descriptor = opened;
         } else {
-            log.debug("{} cannot be opened, errno {}", directory, -opened);
+            log.debug("Failed to open {}, errno {}", directory, -opened);
         }
     }
 
@@ -98,19 +98,15 @@ final class LinuxSync implements FileSystemFlush {
         if (error != 0) {
             if (reportsAll) {
                 log.warn(
-                        "A write to the file system of {} has failed (errno {}): until a restart"
-                                + " each file is flushed by itself, which tells whether one of"
-                                + " this node's is hurt",
-                        directory,
-                        error);
+                        "A write to the file system of {} failed (errno {}). Until the next" + " restart, files are flushed individually to detect whether" + " any of this node's files are affected", directory, error);
             }
-            // It is reported once; whose write it was is not said.
+            // The error is reported only once, and does not identify the file.
             reportsAll = false;
         }
         return watched && reportsAll;
     }
 
-    /// @return the error number; 0 when all went well
+    /// @return the error number, or 0 on success
     private int call(String name, MethodHandle call) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(LinuxCalls.STATE);
@@ -121,8 +117,8 @@ final class LinuxSync implements FileSystemFlush {
         }
     }
 
-    /// @param kernel its release, such as `6.1.0-28-amd64`
-    /// @param fileSystem its type, as in `/proc/mounts`
+    /// @param kernel the kernel release, such as `6.1.0-28-amd64`
+    /// @param fileSystem the file system type, as in `/proc/mounts`
     static boolean reportsAll(String kernel, String fileSystem) {
         Matcher release = RELEASE.matcher(kernel);
         if (!REPORTING_FILE_SYSTEMS.contains(fileSystem) || !release.lookingAt()) {
@@ -137,7 +133,7 @@ final class LinuxSync implements FileSystemFlush {
         try {
             return Files.getFileStore(directory).type();
         } catch (IOException e) {
-            log.debug("The type of {}'s file system cannot be told: {}", directory, e.toString());
+            log.debug("Failed to determine the file system type of {}: {}", directory, e.toString());
             return "unknown";
         }
     }

@@ -3,8 +3,9 @@ package dev.odradek.base.disk;
 import dev.odradek.base.check.OwnedBy;
 import java.util.BitSet;
 
-/// What of a file was read since it was opened, or written lately: it counts as being in memory
-/// where no system call tells what is. At worst somebody waits for a disk where they should not.
+/// The ranges of a file that were read since it was opened, or recently written. They are assumed
+/// to be in memory if no system call can report residency. At worst, a thread that should not block
+/// waits for the disk.
 @OwnedBy("its own monitor")
 final class LoadedStretches {
     private static final int STRETCH_BYTES = 128 * 1024;
@@ -12,7 +13,7 @@ final class LoadedStretches {
     private final long writtenFrom;
     private final BitSet read = new BitSet();
 
-    /// @param writtenFrom the length of the file: what lies behind it is written from now on
+    /// @param writtenFrom the current length of the file; all data after it is newly written
     LoadedStretches(long writtenFrom) {
         this.writtenFrom = writtenFrom;
     }

@@ -1,7 +1,7 @@
 package dev.odradek.base.disk;
 
-/// A read within [ResidentReads] would have had to wait for the device. It has no stack trace: it
-/// ends an attempt, and the one who made it reads elsewhere.
+/// Thrown if a read within [ResidentReads] would block on the device. It has no stack trace,
+/// because it only aborts an attempt that the caller repeats on another thread.
 public final class NotResidentException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     static final NotResidentException INSTANCE = new NotResidentException();

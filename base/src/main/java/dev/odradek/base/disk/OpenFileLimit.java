@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// How many files this process may have open.
+/// The limit on open files of this process.
 public final class OpenFileLimit {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final String LINE = "Max open files";
 
-    /// Files that the cache keeps with any heap, where the limit allows it.
+    /// The minimum cache capacity for any heap size, if the limit allows it.
     private static final int CACHED_FILES_MIN = 3_000;
 
     /// An open file takes about 1 KiB, and all of them may take a sixteenth of the heap.
@@ -19,22 +19,22 @@ public final class OpenFileLimit {
 
     private OpenFileLimit() {}
 
-    /// The default capacity of the [HandleCache]. A file has a second descriptor once it is read,
-    /// so a third of the limit in files takes about half of it in descriptors.
+    /// Returns the default capacity of the [HandleCache]. A file has a second descriptor once it is
+    /// read, so a third of the limit in files takes about half of it in descriptors.
     ///
-    /// @param limit of the process's descriptors
+    /// @param limit the descriptor limit of the process
     public static int cachedFilesMax(long limit, long heapBytes) {
         long files = Math.min(limit / 3, heapBytes / HEAP_BYTES_PER_CACHED_FILE);
         return Math.clamp(
                 Math.max(files, Math.min(CACHED_FILES_MIN, limit / 2)), 1, Integer.MAX_VALUE);
     }
 
-    /// The soft limit as the kernel says it; empty where it does not, or where there is none.
+    /// Returns the soft limit that the kernel reports, or empty if it is unknown or unlimited.
     public static OptionalLong ofThisProcess() {
         try {
             return parse(Files.readAllLines(LIMITS));
         } catch (IOException e) {
-            // No Linux: nobody to ask.
+            // The file exists only on Linux.
             return OptionalLong.empty();
         }
     }

@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The operating system's files.
+/// The [Disk] backed by the operating system's file system.
 public final class RealDisk implements Disk {
-    /// What the JDK puts for bytes of a name that are no text in the locale's encoding; no file can
-    /// be opened by such a name.
+    /// The character that the JDK substitutes for bytes of a name that are invalid in the locale's
+    /// encoding. A file cannot be opened by such a name.
     private static final char UNDECODABLE = '\uFFFD';
 
     @Override
@@ -81,7 +81,7 @@ public final class RealDisk implements Disk {
                 }
             }
         } catch (DirectoryIteratorException e) {
-            // An iterator can throw nothing else.
+            // An iterator cannot throw the checked exception directly.
             throw e.getCause();
         }
         names.sort(null);
@@ -197,7 +197,8 @@ public final class RealDisk implements Disk {
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        // A file store is looked for among all mounts. But it alone says why nothing can be told.
+        // Looking up a file store scans all mounts, so it is only the fallback. Unlike `File`, it
+        // reports the cause of a failure.
         long bytes = path.toFile().getUsableSpace();
         return bytes > 0 ? bytes : Files.getFileStore(path).getUsableSpace();
     }
@@ -217,7 +218,8 @@ public final class RealDisk implements Disk {
                 return channel::close;
             }
         } catch (OverlappingFileLockException e) {
-            // This process holds it already: for the caller the same as another process holding it.
+            // This process already holds the lock, which the caller treats like a lock held by
+            // another process.
             channel.close();
             return null;
         } catch (IOException e) {

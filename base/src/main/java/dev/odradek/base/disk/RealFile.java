@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/// A file channel with loops around partial reads and writes.
+/// A file channel that repeats partial reads and writes until they are complete.
 final class RealFile implements DiskFile {
     private final Path path;
     private final FileChannel channel;
@@ -75,8 +75,8 @@ final class RealFile implements DiskFile {
             write(sources[0], position);
             return remaining;
         }
-        // Only the channel's own position can be gathered to; appends have one caller at a time,
-        // and reads are positional.
+        // Gathering writes use the channel's position. That is safe because appends have one caller
+        // at a time and reads are positional.
         channel.position(position);
         long written = 0;
         int first = 0;

@@ -1,23 +1,23 @@
 package dev.odradek.base.disk;
 
-/// Reads of a thread that must not wait for a device, such as an event loop's. Within [#attempt]
-/// every read of a file finds its bytes in memory, or ends the attempt.
+/// Non-blocking file reads for threads that must not wait for a device, such as event loops. Within
+/// [#attempt], every file read either finds its bytes in memory or aborts the attempt.
 ///
 /// ```
 /// if (!ResidentReads.attempt(lookUp)) {
-///     pool.execute(lookUp);    // once more, where waiting harms nobody
+///     pool.execute(lookUp);    // retry on a thread that may block
 /// }
 /// ```
 ///
-/// Between the look at the page cache and the read a page may be lost; that is the one wait left.
+/// A read can still block if a page is evicted between the residency check and the read.
 public final class ResidentReads {
     private static final ScopedValue<Boolean> ONLY = ScopedValue.newInstance();
 
     private ResidentReads() {}
 
-    /// Runs `reads` until one would have to wait.
+    /// Runs `reads`, and aborts at the first read that would block.
     ///
-    /// @return false when one would have; what was done before it is done
+    /// @return false if the attempt was aborted; its earlier side effects remain
     public static boolean attempt(Runnable reads) {
         try {
             ScopedValue.where(ONLY, true).run(reads);
@@ -34,14 +34,14 @@ public final class ResidentReads {
 
     /// Called by every implementation of [DiskFile#read] before it reads.
     ///
-    /// @throws NotResidentException within an attempt, when the read would have to wait
+    /// @throws NotResidentException within an attempt, if the read would block
     public static void check(DiskFile file, long position, long sizeBytes) {
         if (areOnly() && !file.isResident(position, sizeBytes)) {
             throw NotResidentException.INSTANCE;
         }
     }
 
-    /// Called before what may always have to wait: a file is opened.
+    /// Called before an operation that may always block, such as opening a file.
     ///
     /// @throws NotResidentException within an attempt
     public static void checkWaiting() {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the steps of a shutdown in order, and leaves behind those that wait for a stalled
-/// directory. Without a stall a step may take any time. A blocked thread is not interrupted,
+/// Runs the steps of a shutdown in order, and abandons steps that are blocked on a stalled
+/// directory. Without a stall, a step has no time limit. A blocked thread is not interrupted,
 /// because interrupting a file channel waits for the blocked call.
 ///
 /// Threads: one caller at a time.
@@ -26,9 +26,9 @@ public final class ShutdownSteps implements AutoCloseable {
         this.tasks = tasks;
     }
 
-    /// Runs a step until it ends, or until one of `directories` has been stalled for too long.
+    /// Runs a step until it completes, or until one of `directories` has been stalled for too long.
     ///
-    /// @param what the step closes, for the log
+    /// @param what the name of the resource that the step closes, for the log
     public void run(String what, Collection<DiskActivity> directories, Runnable step) {
         WorkerPool pool = worker == null ? tasks.pool("shutdown-step", 1) : worker;
         worker = pool;

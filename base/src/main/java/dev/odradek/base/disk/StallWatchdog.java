@@ -26,7 +26,7 @@ public final class StallWatchdog {
 
     static final long SAMPLE_MS = 500;
 
-    /// A call that takes this long is stuck, however well the rest of the directory responds.
+    /// A call that takes this long counts as stalled, even if the rest of the directory responds.
     static final long LARGE_CALL_MS_MAX = 10 * 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(StallWatchdog.class);
@@ -55,9 +55,10 @@ public final class StallWatchdog {
 
     /// Watches a directory of a [WatchedDisk] until `queue` is closed.
     ///
-    /// @param queue runs nothing that waits for a disk
-    /// @param prober has a thread for each watched directory
-    /// @param listener called on `queue` after each sample of a stall, and with null at its end
+    /// @param queue a queue whose tasks never block on a disk
+    /// @param prober a pool with a thread for each watched directory
+    /// @param listener called on `queue` after each sample of a stall, and with null when the stall
+    ///   ends
     public static void start(
             Disk disk,
             Path directory,
@@ -96,7 +97,7 @@ public final class StallWatchdog {
             if (prober.tryExecute(this::probe)) {
                 probing = true;
             } else {
-                log.debug("{} is not probed during shutdown", activity.directory());
+                log.debug("Skipped the probe of {} during shutdown", activity.directory());
             }
         }
     }
@@ -112,7 +113,8 @@ public final class StallWatchdog {
             disk.stage(file, new byte[1], true);
             disk.delete(Disk.staged(file));
         } catch (IOException e) {
-            // An error is a response too. The logs meet it themselves and act on it.
+            // An error also shows that the directory responds. The logs detect and handle errors
+            // themselves.
             log.debug("Probing {} failed: {}", activity.directory(), e.toString());
         }
         if (!queue.tryExecute(this::onProbed)) {

@@ -10,17 +10,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
-/// Runs the writes of event loops to one log directory, so that they delay nothing else.
+/// Runs the writes of event loops to one log directory without delaying other work.
 ///
 /// While the directory is fast, a write runs on the loop's own thread as a detached call and costs
 /// no thread switch. While it is slow ([WritePace]), writes queue for the directory's workers.
 ///
-/// The queue is limited in bytes, so that a stalled directory cannot take the request memory of the
-/// others. Writes above the limit wait while the queue moves, and are rejected when it has stood
-/// still for a second or is five seconds long.
+/// The queue is limited in bytes, so that a stalled directory cannot use up the request memory of
+/// the others. Writes above the limit wait while the queue makes progress. They are rejected when
+/// the queue has stalled for a second or its oldest write has waited for five seconds.
 ///
-/// Writes are not ordered: a caller submits its next write to a log after the last has ended.
-/// Thread-safe without a lock: all event loops use the queue at once.
+/// Writes are not ordered: a caller submits its next write to a log after the previous one has
+/// completed. Thread-safe without a lock, because all event loops use the queue concurrently.
 public final class WriteLane {
     static final long STANDSTILL_MS = 1000;
     static final long BACKLOG_MS = 5000;
@@ -33,7 +33,7 @@ public final class WriteLane {
     private final long queuedBytesMax;
     private final WritePace pace;
 
-    // The fast path touches none of these.
+    // The fast path does not touch the following fields.
     private final Queue<Submission> queued = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile long movedAtMs;
@@ -41,32 +41,35 @@ public final class WriteLane {
     /// A write to the directory. It ends with either [#complete] or [#reject]. None of the methods
     /// throws.
     public interface Write {
-        /// The memory that it holds while it waits.
+        /// Returns the memory that the write holds while it is queued.
         int sizeBytes();
 
-        /// Whether it needs much processor time, so that it always belongs on a worker.
+        /// Whether the write is CPU-intensive and must always run on a worker.
         default boolean isCostly() {
             return false;
         }
 
-        /// Writes. It does not own the loop, and may wait for the disk and for a log's write lock.
+        /// Performs the write. It does not own the loop, and may block on the disk and on a log's
+        /// write lock.
         void run();
 
-        /// How long [#run] took; called right after it, on the same thread.
+        /// Reports how long [#run] took. Called right after it, on the same thread.
         default void took(long nanos) {}
 
-        /// It waits for a worker or for the disk. Called on the loop, at most once, before its end.
+        /// Reports that the write is waiting for a worker or for the disk. Called on the loop, at
+        /// most once, before the write ends.
         default void delayed() {}
 
         /// Called on the loop after [#run] has returned.
         void complete();
 
-        /// It has not run and never will: the lane is full or closed. Called on the loop.
+        /// Reports that the write will not run because the lane is full or closed. Called on the
+        /// loop.
         void reject();
     }
 
-    /// @param workers of this directory alone
-    /// @param queuedBytesMax how much may wait for the workers without a time limit
+    /// @param workers the workers dedicated to this directory
+    /// @param queuedBytesMax the bytes that may be queued for the workers without a time limit
     public WriteLane(Clock clock, TaskExecutor workers, long queuedBytesMax) {
         this.clock = clock;
         this.workers = workers;
@@ -74,7 +77,8 @@ public final class WriteLane {
         this.pace = new WritePace(clock);
     }
 
-    /// Starts `write`, which may end before this returns. Called by the owner of `loop`.
+    /// Starts `write`, which may complete before this method returns. Called by the owner of
+    /// `loop`.
     public void submit(TaskQueue loop, Write write) {
         var submission = new Submission(loop, write);
         if (submission.isCostly || pace.isSlow()) {
@@ -84,7 +88,7 @@ public final class WriteLane {
         }
     }
 
-    /// Whether writes go to the workers now.
+    /// Whether writes currently run on the workers.
     public boolean isSlow() {
         return pace.isSlow();
     }
@@ -124,7 +128,7 @@ public final class WriteLane {
                 && (nowMs - movedAtMs >= STANDSTILL_MS || nowMs - first.queuedAtMs >= BACKLOG_MS);
     }
 
-    /// @return false when a worker has taken it
+    /// @return false if a worker has already taken the write
     private boolean withdraw(Submission submission) {
         boolean wasQueued = submission.isQueued && queued.remove(submission);
         if (wasQueued) {
@@ -138,7 +142,8 @@ public final class WriteLane {
         queuedBytes.addAndGet(-submission.sizeBytes);
     }
 
-    /// A worker's task. It names no write, so a withdrawn write is not kept in the workers' queue.
+    /// The task that workers run. It references no particular write, so the workers' queue does not
+    /// retain a withdrawn write.
     private void runFirst() {
         Submission first = queued.poll();
         if (first != null) {
@@ -218,7 +223,8 @@ public final class WriteLane {
                     rejectIfQueued();
                 }
             } catch (OutOfMemoryError e) {
-                // Left in the queue, it would take the task of the next write, and so on.
+                // If this write stayed queued, it would consume the next write's task, and every
+                // later write would lag by one.
                 failures.error(
                         "Failed to start a thread for a write to a log directory. Raise the limit"
                                 + " on processes (ulimit -u)",

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Decides whether writes to a directory are too slow for an event loop's thread.
 ///
 /// A directory is slow while a write is blocked, and for a second after a blocked write or a series
-/// of late ones. A single late write proves nothing: its thread may have lost its processor.
+/// of late ones. A single late write is ignored, because its thread may have been descheduled.
 ///
-/// Thread-safe without a lock. On a fast directory nothing shared is written.
+/// Thread-safe without a lock. On a fast directory no shared state is written.
 final class WritePace {
     static final long SLOW_FOR_MS = 1000;
     static final int LATE_IN_A_ROW = 3;
@@ -33,7 +33,7 @@ final class WritePace {
         return isSlow && isStillSlow();
     }
 
-    /// A write has returned after `nanos`.
+    /// Records a write that returned after `nanos`.
     void wrote(int sizeBytes, long nanos) {
         if (nanos <= LATE_NANOS + sizeBytes * NANOS_PER_BYTE) {
             if (lateInARow.get() != 0) {
@@ -44,13 +44,13 @@ final class WritePace {
         }
     }
 
-    /// A write has not returned in time.
+    /// Records a write that has not returned in time.
     void blocked() {
         blocked.incrementAndGet();
         slowDown();
     }
 
-    /// That write has returned.
+    /// Records that a blocked write has returned.
     void unblocked() {
         slowDown();
         blocked.decrementAndGet();
@@ -67,7 +67,7 @@ final class WritePace {
         }
         isSlow = false;
         if (hasCause()) {
-            isSlow = true; // it slowed down again just now
+            isSlow = true; // Another thread marked it slow concurrently.
         }
         return isSlow;
     }

@@ -1,9 +1,10 @@
-/// The only way to a file. Calls are synchronous and are made by workers or owners, never by an
-/// event loop where they may stall. The simulator's disk loses what was not synced; the real one is
-/// the operating system's.
+/// The abstraction for all file access. Calls are synchronous and run on worker threads or owner
+/// queues, never on an event loop if they may block. The simulated disk loses data that was not
+/// flushed; the real implementation calls the operating system.
 ///
-/// Threads: a [dev.odradek.base.disk.Disk] and a [dev.odradek.base.disk.HandleCache] may be used by
-/// any; a file's positional reads may be concurrent, its appends have one caller at a time.
+/// Threads: any thread may use a [dev.odradek.base.disk.Disk] or a
+/// [dev.odradek.base.disk.HandleCache]. Positional reads of a file may be concurrent; appends have
+/// one caller at a time.
 @NullMarked
 package dev.odradek.base.disk;
 

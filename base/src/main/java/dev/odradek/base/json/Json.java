@@ -6,7 +6,7 @@ import java.util.Map;
 /// become `Map`, `List`, `String` and `Boolean`. Integers become `Long`, or `BigInteger` if they do
 /// not fit; other numbers become `Double`; null becomes [#NULL].
 public final class Json {
-    /// Stands for null, and equals nothing else.
+    /// Represents JSON null. Equal only to itself.
     public static final Object NULL =
             new Object() {
                 @Override

@@ -37,7 +37,7 @@ final class JsonTree {
         try (JsonParser parser = PARSERS.createParser(text)) {
             return document(parser);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // opening and closing a string cannot fail
+            throw new UncheckedIOException(e); // Opening and closing a string cannot fail.
         }
     }
 
@@ -55,7 +55,7 @@ final class JsonTree {
             throw new IllegalArgumentException(
                     "the JSON is nested too deeply, or has a number or a name that is too long");
         } catch (IOException _) {
-            throw unexpected(parser); // Jackson's message quotes the text
+            throw unexpected(parser); // Jackson's message would quote the text.
         }
     }
 

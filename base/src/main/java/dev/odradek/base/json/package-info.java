@@ -1,4 +1,4 @@
-/// JSON that this node reads: small texts, some of which come from outside.
+/// Parsing of small JSON documents, some of which are untrusted.
 ///
 /// Threads: any.
 @NullMarked

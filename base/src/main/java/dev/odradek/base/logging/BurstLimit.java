@@ -2,8 +2,8 @@ package dev.odradek.base.logging;
 
 import org.slf4j.Logger;
 
-/// Admits messages while they are few, and logs a summary of the others at the end of each period.
-/// No timer runs while there are no messages.
+/// Admits messages while their rate is low, and logs a summary of the rest at the end of each
+/// period. No timer runs while there are no messages.
 final class BurstLimit implements LogLimit {
     static final int MESSAGES_MAX = 10;
     static final long PERIOD_MS = 5_000;

@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Facts that only their owner can tell, such as a coordinator's queue. He is asked when somebody
-/// reads them; they are kept for a second, since metrics are read one after the other.
+/// A value that only its owner, such as a coordinator's queue, can compute. The owner is queried on
+/// a read. The result is cached for a second, because metrics are read one after another.
 ///
-/// Threads: any that may wait for a second.
+/// Threads: any thread that may block for a second.
 public final class Asked<T> implements Supplier<T> {
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WAIT_MS_MAX = 1_000;
@@ -24,14 +24,14 @@ public final class Asked<T> implements Supplier<T> {
     private long askedNanos;
     private boolean isAsked;
 
-    /// @param none what is told before the owner has answered once
+    /// @param none the value returned until the owner has first responded
     public Asked(Clock clock, Supplier<CompletableFuture<T>> owner, T none) {
         this.clock = clock;
         this.owner = owner;
         this.last = none;
     }
 
-    /// The newest facts, or those known last when the owner is busy or gone.
+    /// Returns the current value, or the last known value if the owner is busy or closed.
     @Override
     public synchronized T get() {
         long nowNanos = clock.nanoTime();
@@ -43,7 +43,7 @@ public final class Asked<T> implements Supplier<T> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | CancellationException _) {
-            // What was known stays.
+            // Keep the last known value.
         }
         isAsked = true;
         askedNanos = clock.nanoTime();

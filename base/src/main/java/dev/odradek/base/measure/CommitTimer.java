@@ -2,10 +2,10 @@ package dev.odradek.base.measure;
 
 import dev.odradek.base.time.Clock;
 
-/// Measures how long it takes until what was appended to a log is committed. While one append is
-/// timed, those that follow it are not.
+/// Measures the time from an append to its commit. Only one append is timed at a time; appends in
+/// the meantime are not sampled.
 ///
-/// Threads: the one that appends.
+/// Threads: the appending thread.
 public final class CommitTimer {
     private static final long NONE = -1;
 
@@ -14,13 +14,13 @@ public final class CommitTimer {
     private long timedOffset = NONE;
     private long sinceNanos;
 
-    /// @param micros learns the times, in microseconds
+    /// @param micros receives the commit times, in microseconds
     public CommitTimer(Clock clock, Histogram micros) {
         this.clock = clock;
         this.micros = micros;
     }
 
-    /// @param endOffset the offset after the last one that was appended
+    /// @param endOffset the offset after the last appended record
     public void appended(long endOffset) {
         if (timedOffset == NONE) {
             timedOffset = endOffset;
@@ -28,7 +28,7 @@ public final class CommitTimer {
         }
     }
 
-    /// @param highWatermark the end of what is committed now
+    /// @param highWatermark the current high watermark
     public void committed(long highWatermark) {
         if (timedOffset != NONE && highWatermark >= timedOffset) {
             micros.recordMicrosSince(sinceNanos);
@@ -36,7 +36,7 @@ public final class CommitTimer {
         }
     }
 
-    /// Nobody can tell any more what becomes of it.
+    /// Abandons the current measurement, because the outcome of the append can no longer be known.
     public void forget() {
         timedOffset = NONE;
     }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How much this process has read from disks and written to them since its start, as the kernel
-/// counts it; the page cache does not count.
+/// The bytes that this process has read from and written to storage since it started, as counted by
+/// the kernel. Page cache hits are not counted.
 public enum DiskWork {
     READ("read_bytes: "),
     WRITTEN("write_bytes: ");
@@ -18,12 +18,12 @@ public enum DiskWork {
         this.field = field;
     }
 
-    /// Whether the system tells; Linux does.
+    /// Whether the OS provides the counters, as Linux does.
     public static boolean isKnown() {
         return Files.isReadable(COUNTS);
     }
 
-    /// @return 0 when it cannot be read
+    /// @return 0 if the counter cannot be read
     public long bytes() {
         try (var lines = Files.lines(COUNTS)) {
             return lines.filter(line -> line.startsWith(field))

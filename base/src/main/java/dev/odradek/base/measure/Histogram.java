@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How values are spread: quantiles of the last minutes, all else since the start, as with Kafka's.
-/// [Spread] says how exactly.
+/// A distribution of values. As in Kafka, quantiles cover the last few minutes and all other
+/// statistics cover the time since startup. See [Spread] for the precision.
 ///
 /// Threads: any.
 public final class Histogram implements Metric {
@@ -31,7 +31,7 @@ public final class Histogram implements Metric {
 
     private static final Consumer<Spread> NOBODY = _ -> {};
 
-    /// What a reader sees of a histogram without values; nobody changes it.
+    /// The snapshot of an empty histogram. Never modified.
     private static final Spread NOTHING = new Spread(0);
 
     private final Clock clock;
@@ -42,15 +42,16 @@ public final class Histogram implements Metric {
     /// by its monitor.
     private final AtomicReferenceArray<@Nullable Spread> stripes;
 
-    /// @param unit what is recorded is divided by it to be shown: 1000 where microseconds come in
-    ///   and milliseconds are shown
+    /// @param unit the divisor from recorded to reported values, such as 1000 to record
+    ///   microseconds and report milliseconds
     public Histogram(Clock clock, double unit) {
         this(clock, unit, NOBODY);
     }
 
-    /// One that also shows what others count for themselves, so that nobody waits for a lock.
+    /// Creates a histogram that also reports values that other components record themselves,
+    /// without lock contention.
     ///
-    /// @param others adds that to what it is given, with [Spread#addTo], whenever somebody reads
+    /// @param others called on each read to add those values to its argument with [Spread#addTo]
     public Histogram(Clock clock, double unit, Consumer<Spread> others) {
         this(clock, unit, others, 1);
     }
@@ -62,7 +63,7 @@ public final class Histogram implements Metric {
         this.stripes = new AtomicReferenceArray<>(stripeCount);
     }
 
-    /// A histogram in which all event loops record without waiting for each other.
+    /// Creates a histogram in which all event loops can record without contention.
     public static Histogram striped(Clock clock, double unit) {
         return new Histogram(clock, unit, NOBODY, STRIPES);
     }
@@ -71,10 +72,10 @@ public final class Histogram implements Metric {
         record(value, clock.nanoTime());
     }
 
-    /// For callers that know the time anyway.
+    /// Records a value, for callers that already have the current time.
     ///
-    /// @param value 0 or more; less counts as 0
-    /// @param nowNanos by the clock's [Clock#nanoTime()]
+    /// @param value 0 or more; a negative value counts as 0
+    /// @param nowNanos the clock's [Clock#nanoTime()]
     public void record(long value, long nowNanos) {
         int index = (int) Thread.currentThread().threadId() & (stripes.length() - 1);
         Spread stripe = stripes.get(index);
@@ -89,10 +90,10 @@ public final class Histogram implements Metric {
         }
     }
 
-    /// Notes how many microseconds have passed.
+    /// Records the elapsed time in microseconds.
     ///
-    /// @param sinceNanos by the clock's [Clock#nanoTime()]
-    /// @return that time now
+    /// @param sinceNanos an earlier value of the clock's [Clock#nanoTime()]
+    /// @return the current value of that clock
     public long recordMicrosSince(long sinceNanos) {
         long nowNanos = clock.nanoTime();
         record(TimeUnit.NANOSECONDS.toMicros(nowNanos - sinceNanos), nowNanos);
@@ -100,7 +101,7 @@ public final class Histogram implements Metric {
     }
 
     /// @param quantile from 0 to 1
-    /// @return in the unit that is shown; 0 when there was nothing for minutes
+    /// @return the value in the reported unit, or 0 if nothing was recorded in the last few minutes
     public double quantile(double quantile) {
         return all().quantile(quantile) / unit;
     }
@@ -146,7 +147,7 @@ public final class Histogram implements Metric {
             case "98thPercentile" -> quantile(0.98);
             case "99thPercentile" -> quantile(0.99);
             case "999thPercentile" -> quantile(0.999);
-            default -> throw new IllegalArgumentException("no " + attribute + " of a histogram");
+            default -> throw new IllegalArgumentException("Unknown histogram attribute " + attribute);
         };
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A fixed set of metrics whose name has one key, such as `request`.
 ///
-/// @param metrics by the value of that key
+/// @param metrics the metrics by the value of that key
 public record KeyedMetrics(Map<String, Supplier<Metric>> metrics) implements MetricSource {
     @Override
     public void forEach(Visitor visitor) {

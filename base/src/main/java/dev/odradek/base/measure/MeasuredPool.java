@@ -4,7 +4,8 @@ import dev.odradek.base.task.QueueLoad;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 
-/// A pool that knows how long its tasks wait and take, and how idle its threads are.
+/// A pool that measures the queue time and run time of its tasks, and the idle ratio of its
+/// threads.
 ///
 /// Threads: any.
 public final class MeasuredPool implements WorkerPool {
@@ -12,8 +13,8 @@ public final class MeasuredPool implements WorkerPool {
     private final TaskTimes times;
     private final QueueLoad load;
 
-    /// @param pool owned by this
-    /// @param threads how many tasks it runs at a time, at most
+    /// @param pool closed with this object
+    /// @param threads the maximum number of concurrent tasks
     public MeasuredPool(WorkerPool pool, int threads, Clock clock) {
         this.pool = pool;
         times = new TaskTimes(clock);
@@ -24,7 +25,7 @@ public final class MeasuredPool implements WorkerPool {
         return times;
     }
 
-    /// Of all threads together, as [QueueLoad#idleShare].
+    /// Returns the idle ratio across all threads; see [QueueLoad#idleShare].
     public double idleShare() {
         return load.idleShare();
     }

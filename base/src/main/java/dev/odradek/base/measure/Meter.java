@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts events, and knows how many there were a second over the last 1, 5 and 15 minutes:
-/// averages that forget exponentially, in steps of 5 seconds, as Kafka's do. No thread keeps them
-/// up to date; whoever counts or reads does so when a step is over.
+/// Counts events and tracks their rate over the last 1, 5 and 15 minutes. As in Kafka, the rates
+/// are exponentially weighted moving averages, updated in steps of 5 seconds. There is no
+/// background thread: the next mark or read after a step updates them.
 ///
 /// Threads: any.
 public final class Meter implements Metric {
@@ -39,13 +39,13 @@ public final class Meter implements Metric {
     private long countedInSteps;
     private final double[] rates = {NOT_YET, NOT_YET, NOT_YET};
 
-    /// @param eventType what is counted, such as `bytes`
+    /// @param eventType the unit that is counted, such as `bytes`
     public Meter(String eventType, Clock clock) {
         this(eventType, TimeUnit.SECONDS, clock);
     }
 
-    /// @param rateUnit the time that rates are for: where nanoseconds are counted, a rate for a
-    ///   nanosecond is a share of the time
+    /// @param rateUnit the time unit of the rates; if nanoseconds are counted, a rate per
+    ///   nanosecond is a fraction of the time
     public Meter(String eventType, TimeUnit rateUnit, Clock clock) {
         this.eventType = eventType;
         this.rateUnit = rateUnit;
@@ -58,9 +58,9 @@ public final class Meter implements Metric {
         mark(events, clock.nanoTime());
     }
 
-    /// For callers that know the time anyway.
+    /// Counts events, for callers that already have the current time.
     ///
-    /// @param nowNanos by the clock's [Clock#nanoTime()]
+    /// @param nowNanos the clock's [Clock#nanoTime()]
     public void mark(long events, long nowNanos) {
         finishSteps(nowNanos);
         count.add(events);
@@ -70,7 +70,7 @@ public final class Meter implements Metric {
         return count.sum();
     }
 
-    /// How many there were a second, over the last minute.
+    /// Returns the one-minute rate.
     public double perSecondInMinute() {
         return rate(0);
     }
@@ -86,7 +86,8 @@ public final class Meter implements Metric {
     }
 
     private synchronized void updateRates(long steps) {
-        // All came in the first of these steps: a later event would have ended that one.
+        // All new events belong to the first of these steps, because a later event would have
+        // completed that step.
         long total = count.sum();
         double rate = (total - countedInSteps) / STEP_SECONDS;
         countedInSteps = total;
@@ -128,7 +129,7 @@ public final class Meter implements Metric {
             case "OneMinuteRate" -> rate(0);
             case "FiveMinuteRate" -> rate(1);
             case "FifteenMinuteRate" -> rate(2);
-            default -> throw new IllegalArgumentException("no " + attribute + " of a meter");
+            default -> throw new IllegalArgumentException("Unknown meter attribute " + attribute);
         };
     }
 }

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Something measured, with the attributes that Kafka's MBean for it has.
+/// A metric with the same attributes as the corresponding Kafka MBean.
 ///
-/// Threads: read by any, at any time.
+/// Threads: any thread may read it at any time.
 public sealed interface Metric permits Metric.Gauge, Metric.Group, Meter, Histogram, Timer {
-    /// The names of its attributes.
+    /// Returns the attribute names.
     List<String> attributes();
 
-    /// One of them now: a number, a text or a unit of time.
+    /// Returns the current value of an attribute: a number, a string or a time unit.
     ///
     /// @param attribute one of [#attributes()]
     Object read(String attribute);
 
-    /// A value that is computed when somebody asks.
+    /// A value that is computed on each read.
     record Gauge(Supplier<?> value) implements Metric {
         private static final List<String> ATTRIBUTES = List.of("Value");
 
@@ -31,9 +31,9 @@ public sealed interface Metric permits Metric.Gauge, Metric.Group, Meter, Histog
         }
     }
 
-    /// Values that have an MBean together, such as all that is known of a listener.
+    /// Values that share one MBean, such as all metrics of a listener.
     ///
-    /// @param values by the attribute's name, in the order in which they are shown
+    /// @param values the values by attribute name, in display order
     record Group(Map<String, ? extends Supplier<?>> values) implements Metric {
         @Override
         public List<String> attributes() {
@@ -44,7 +44,7 @@ public sealed interface Metric permits Metric.Gauge, Metric.Group, Meter, Histog
         public Object read(String attribute) {
             Supplier<?> value = values.get(attribute);
             if (value == null) {
-                throw new IllegalArgumentException("no " + attribute + " in " + values.keySet());
+                throw new IllegalArgumentException("Unknown attribute " + attribute + "; expected one of " + values.keySet());
             }
             return value.get();
         }

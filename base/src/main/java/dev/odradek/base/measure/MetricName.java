@@ -7,30 +7,30 @@ import java.util.List;
 import java.util.regex.Pattern;
 import javax.management.ObjectName;
 
-/// What metrics of one kind have in common in the names of their MBeans, such as
+/// The MBean name pattern shared by the metrics of one kind, such as
 /// `kafka.log:type=Log,name=Size,topic=*,partition=*`.
 ///
-/// @param domain what the MBean's name begins with
-/// @param type value of the key `type`
-/// @param name value of the key `name`; empty where there is none, as with an MBean that has
-///   several metrics for attributes
-/// @param keys the other keys, in Kafka's order; by their values the metrics differ
+/// @param domain the JMX domain
+/// @param type the value of the key `type`
+/// @param name the value of the key `name`, or empty if the MBean has no such key, as when its
+///   attributes are separate metrics
+/// @param keys the remaining keys in Kafka's order, whose values distinguish the metrics
 public record MetricName(String domain, String type, String name, List<String> keys)
         implements Comparable<MetricName> {
     private static final String ANY = "*";
     private static final String TYPE = "type=";
     private static final String NAME = "name=";
 
-    /// Kafka writes other values in quotes.
+    /// The values that Kafka leaves unquoted.
     private static final Pattern PLAIN = Pattern.compile("[\\w\\-%. \t]*");
 
-    /// A name as it was written down.
+    /// A parsed name.
     ///
-    /// @param values those of the keys; empty where all are open
+    /// @param values the values of the keys, or empty if all are wildcards
     record Parsed(MetricName name, List<String> values) {}
 
-    /// @param text as above: `type` first, then `name` if there is one; each other key has a value,
-    ///   or each has `*`
+    /// @param text a name with `type` first, then an optional `name`; the remaining keys either all
+    ///   have values or are all `*`
     static Parsed parse(String text) {
         int colon = text.indexOf(':');
         var parts = new ArrayList<>(List.of(text.substring(colon + 1).split(",", -1)));
@@ -50,7 +50,7 @@ public record MetricName(String domain, String type, String name, List<String> k
         }
         Invariant.check(
                 values.isEmpty() || values.size() == keys.size(),
-                "metric %s leaves some keys open",
+                "metric %s mixes wildcards and values",
                 text);
         return new Parsed(
                 new MetricName(
@@ -61,7 +61,7 @@ public record MetricName(String domain, String type, String name, List<String> k
                 List.copyOf(values));
     }
 
-    /// Those without keys first.
+    /// Sorts names without keys first.
     private static final Comparator<MetricName> ORDER =
             Comparator.comparing(MetricName::domain)
                     .thenComparing(MetricName::type)
@@ -77,7 +77,7 @@ public record MetricName(String domain, String type, String name, List<String> k
         return ORDER.compare(this, other);
     }
 
-    /// The name of the MBean with these values of [#keys()].
+    /// Returns the MBean name for these values of [#keys()].
     public String beanName(List<String> values) {
         var text = new StringBuilder(domain).append(":type=").append(type);
         if (!name.isEmpty()) {

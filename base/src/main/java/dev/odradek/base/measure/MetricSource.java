@@ -5,30 +5,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Has all metrics of one kind, such as the size of each partition's log. They are made when
-/// somebody asks, out of state that is there anyway. They all have the same attributes.
+/// Provides all metrics of one kind, such as the size of each partition's log. The metrics are
+/// created on demand from existing state, and all have the same attributes.
 ///
-/// Threads: asked by any.
+/// Threads: any.
 @FunctionalInterface
 public interface MetricSource {
-    /// Sees the metrics one after the other.
+    /// Receives the metrics one at a time.
     interface Visitor {
-        /// @param values those of the name's keys, in their order
+        /// @param values the values of the name's keys, in order
         void metric(Metric metric, String... values);
     }
 
-    /// Shows `visitor` all that there are now.
+    /// Passes all current metrics to `visitor`.
     void forEach(Visitor visitor);
 
-    /// How many there are now. To be overridden where there may be thousands.
+    /// Returns the current number of metrics. Override this if there may be thousands.
     default int count() {
         var count = new AtomicInteger();
         forEach((_, _) -> count.incrementAndGet());
         return count.get();
     }
 
-    /// The one with these values of the name's keys; null when there is none. To be overridden
-    /// where there may be many: whoever reads by JMX asks for one after the other.
+    /// Returns the metric with these key values, or null if it does not exist. Override this if
+    /// there may be many metrics, because JMX clients look them up one by one.
     default @Nullable Metric find(List<String> values) {
         var found = new AtomicReference<@Nullable Metric>();
         forEach((metric, each) -> {

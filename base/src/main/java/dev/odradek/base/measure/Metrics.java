@@ -12,25 +12,24 @@ import java.util.function.Supplier;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/// All metrics of a node by the names of Kafka's MBeans, and our own under `odradek.`. JMX and the
-/// HTTP endpoint read them here.
+/// The registry of a node's metrics, under Kafka's MBean names and, for additional metrics, under
+/// `odradek.`. JMX and the HTTP endpoint read from it.
 ///
 /// Threads: any.
 public final class Metrics {
-    /// For each name without its keys, the names.
+    /// The full names, by name without keys.
     private final Map<MetricName, List<MetricName>> kinds = new ConcurrentHashMap<>();
 
     private final Map<MetricName, List<MetricSource>> sources = new ConcurrentSkipListMap<>();
 
-    /// Adds the metrics, once; null when that is done.
+    /// Registers the metrics once. Null after it has run.
     private @Nullable Consumer<Metrics> filler;
 
     public Metrics() {
         this(_ -> {});
     }
 
-    /// @param filler adds the metrics when somebody reads them for the first time, so that a start
-    ///   does without them
+    /// @param filler registers the metrics on the first read, which keeps that work out of startup
     public Metrics(Consumer<Metrics> filler) {
         this.filler = filler;
     }
@@ -43,21 +42,21 @@ public final class Metrics {
         }
     }
 
-    /// @param name that of the MBean, such as
+    /// @param name the MBean name, such as
     ///   `kafka.log:type=LogManager,name=OfflineLogDirectoryCount`
-    /// @param value asked by any thread, at any time
+    /// @param value called by any thread, at any time
     public void gauge(String name, Supplier<?> value) {
         add(name, new Metric.Gauge(value));
     }
 
-    /// @param name that of the MBean, with a value for each key
+    /// @param name the MBean name, with a value for each key
     public void add(String name, Metric metric) {
         MetricName.Parsed parsed = MetricName.parse(name);
         String[] values = parsed.values().toArray(new String[0]);
         sourcesOf(parsed.name()).add(visitor -> visitor.metric(metric, values));
     }
 
-    /// @param names those of the MBeans, with `*` for the value of each key, such as
+    /// @param names the MBean name pattern, with `*` as the value of each key, such as
     ///   `kafka.log:type=Log,name=Size,topic=*,partition=*`
     public void addAll(String names, MetricSource source) {
         sourcesOf(MetricName.parse(names).name()).add(source);
@@ -74,20 +73,20 @@ public final class Metrics {
         return own;
     }
 
-    /// Shows all kinds of metrics, in the order of their names, with those who have them.
+    /// Visits each kind of metric with its sources, in name order.
     public void forEach(BiConsumer<MetricName, List<MetricSource>> visitor) {
         fill();
         sources.forEach(visitor);
     }
 
-    /// How many there are now.
+    /// Returns the current number of metrics.
     public long count() {
         fill();
         return sources.values().stream().flatMap(List::stream).mapToLong(MetricSource::count).sum();
     }
 
-    /// @param bean the name of an MBean, with its keys in any order
-    /// @return null when there is no such metric
+    /// @param bean an MBean name, with its keys in any order
+    /// @return null if there is no such metric
     public @Nullable Metric find(ObjectName bean) {
         fill();
         String type = bean.getKeyProperty("type");

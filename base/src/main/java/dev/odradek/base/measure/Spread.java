@@ -3,15 +3,15 @@ package dev.odradek.base.measure;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// Counts values for a [Histogram], without a lock: for one owner at a time, who may count much and
-/// often.
+/// Records values for a [Histogram] without locking. It has one owner at a time, which may record
+/// at a high rate.
 ///
-/// Values are counted in buckets that grow with them, so that a quantile is off by 3 % at most.
-/// Those older than 5 minutes are gone from the buckets, those older than 2.5 may be.
+/// Bucket widths grow with the values, so that the error of a quantile is at most 3%. A value
+/// leaves the buckets after 2.5 to 5 minutes.
 public final class Spread {
     private static final long HALF_NANOS = TimeUnit.SECONDS.toNanos(150);
 
-    /// Buckets for each doubling of the value, as a power of two.
+    /// The base-2 logarithm of the number of buckets per doubling of the value.
     private static final int FINE_BITS = 4;
 
     private int[] current = {};
@@ -23,12 +23,12 @@ public final class Spread {
     private double sum;
     private double sumOfSquares;
 
-    /// @param nowNanos by the clock by which values will come
+    /// @param nowNanos the current time, from the clock that later calls use
     public Spread(long nowNanos) {
         currentSinceNanos = nowNanos;
     }
 
-    /// @param value 0 or more; less counts as 0
+    /// @param value 0 or more; a negative value counts as 0
     public void record(long value, long nowNanos) {
         if (nowNanos - currentSinceNanos >= HALF_NANOS) {
             turn(nowNanos);
@@ -54,7 +54,7 @@ public final class Spread {
         currentSinceNanos = nowNanos;
     }
 
-    /// Adds what is counted here to `total`, for somebody who wants to see it now.
+    /// Merges these counts into `total` for a read.
     public void addTo(Spread total, long nowNanos) {
         if (count == 0) {
             return;
@@ -82,7 +82,8 @@ public final class Spread {
         }
     }
 
-    /// Small values have a bucket each; then 16 share each doubling.
+    /// Returns the bucket of a value. Small values have a bucket each; above those, each doubling
+    /// has 16 buckets.
     private static int bucket(long value) {
         int doublings = Long.SIZE - Long.numberOfLeadingZeros(value >> FINE_BITS);
         if (doublings == 0) {
@@ -91,7 +92,7 @@ public final class Spread {
         return ((doublings - 1) << FINE_BITS) + (int) (value >> (doublings - 1));
     }
 
-    /// The middle of the values that a bucket counts.
+    /// Returns the midpoint of a bucket's value range.
     private static double middle(int bucket) {
         int doublings = bucket >> FINE_BITS;
         if (doublings == 0) {
@@ -102,10 +103,10 @@ public final class Spread {
         return first * width + (width - 1) / 2.0;
     }
 
-    /// Of those that came in the last minutes.
+    /// Returns a quantile of the values of the last few minutes.
     ///
     /// @param quantile from 0 to 1
-    /// @return 0 when there were none
+    /// @return 0 if there were no values
     double quantile(double quantile) {
         long recent = 0;
         for (int count : current) {

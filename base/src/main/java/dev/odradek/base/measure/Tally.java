@@ -4,12 +4,13 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Counters of one owner, who pays an addition for each event and no more. Others read the totals,
-/// and how much came in the last half minute.
+/// Single-writer counters that cost one addition per event. Other threads read the totals and the
+/// amounts of the last half minute.
 ///
-/// Threads: [#add], [#peak] and [#tick] belong to the owner, all else to any.
+/// Threads: only the owner calls [#add], [#peak] and [#tick]; any thread may call the other
+/// methods.
 ///
-/// @param <C> names the counters
+/// @param <C> the enum that names the counters
 public final class Tally<C extends Enum<C>> {
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int STEPS = 4;
@@ -18,10 +19,10 @@ public final class Tally<C extends Enum<C>> {
     private final AtomicLongArray totals;
     private final AtomicLongArray peaks;
 
-    /// How far the counters were at the starts of the last steps; guarded by the monitor.
+    /// The counter values at the start of each recent step. Guarded by the monitor.
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
-    /// @param peaks the highest values of the step before
+    /// @param peaks the highest values of the previous step
     private record Step(long nanos, long[] totals, long[] peaks) {}
 
     public Tally(Class<C> counters, long nowNanos) {
@@ -36,7 +37,7 @@ public final class Tally<C extends Enum<C>> {
         totals.lazySet(index, totals.getPlain(index) + amount);
     }
 
-    /// Adds `amount`, and remembers it if there was no higher one lately.
+    /// Adds `amount`, and also tracks it as a candidate for the recent maximum.
     public void peak(C counter, long amount) {
         add(counter, amount);
         int index = counter.ordinal();
@@ -71,19 +72,18 @@ public final class Tally<C extends Enum<C>> {
         return totals.get(counter.ordinal());
     }
 
-    /// How much came in the last 30 to 40 seconds.
+    /// Returns the amount added in the last 30 to 40 seconds.
     public synchronized long recent(C counter) {
         return total(counter) - steps.getFirst().totals()[counter.ordinal()];
     }
 
-    /// How much of it came in a second. A node that has just started is taken to have had nothing
-    /// before.
+    /// Returns the recent amount per second. The time before startup counts as having no events.
     public synchronized double rate(C counter, long nowNanos) {
         long nanos = Math.max(nowNanos - steps.getFirst().nanos(), (STEPS - 1) * STEP_NANOS);
         return recent(counter) * NANOS_IN_SECOND / nanos;
     }
 
-    /// The highest amount in that time.
+    /// Returns the highest single amount in the last 30 to 40 seconds.
     public synchronized long highest(C counter) {
         int index = counter.ordinal();
         long highest = peaks.get(index);

@@ -2,7 +2,7 @@ package dev.odradek.base.measure;
 
 import dev.odradek.base.time.Clock;
 
-/// How long the tasks of a queue wait for its owner, and how long they take.
+/// The queue time and processing time of a queue's tasks.
 ///
 /// Threads: any.
 public final class TaskTimes {
@@ -18,17 +18,17 @@ public final class TaskTimes {
         work = new Histogram(clock, MICROS_IN_MS);
     }
 
-    /// How long tasks waited, in ms; counts those that have begun.
+    /// Returns the queue times in milliseconds, of the tasks that have started.
     public Histogram waits() {
         return waits;
     }
 
-    /// How long they took from then on, in ms.
+    /// Returns the processing times in milliseconds.
     public Histogram work() {
         return work;
     }
 
-    /// Has the time measured from now on.
+    /// Wraps a task to measure its times. The queue time starts now.
     public Runnable timed(Runnable task) {
         long askedNanos = clock.nanoTime();
         return () -> {

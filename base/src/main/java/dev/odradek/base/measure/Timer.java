@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// How long something takes, in milliseconds, and how often it happens.
+/// Measures the rate of an operation and its duration in milliseconds.
 ///
 /// Threads: any.
 public final class Timer implements Metric {
@@ -22,14 +22,14 @@ public final class Timer implements Metric {
         micros = new Histogram(clock, MICROS_IN_MS);
     }
 
-    /// Notes that it has just happened.
+    /// Records an operation that has just completed.
     public void record(long tookNanos) {
         long nowNanos = clock.nanoTime();
         calls.mark(1, nowNanos);
         micros.record(TimeUnit.NANOSECONDS.toMicros(tookNanos), nowNanos);
     }
 
-    /// How long it took at most in that share of the cases, as [Histogram#quantile] has it.
+    /// Returns a quantile of the durations; see [Histogram#quantile].
     ///
     /// @param quantile from 0 to 1
     public double quantile(double quantile) {

@@ -1,5 +1,5 @@
-/// What a node measures of itself: counts, rates, times. Whoever does the work owns the meters; the
-/// broker shows them under Kafka's names.
+/// The node's own metrics: counts, rates and times. Each component owns its meters, and the broker
+/// exposes them under Kafka's names.
 ///
 /// Threads: any.
 @NullMarked

@@ -1,8 +1,8 @@
 package dev.odradek.base.net;
 
-/// Where another node listens.
+/// The address of another node.
 ///
-/// @param host name or address; a name is looked up anew for each connection
+/// @param host a host name or IP address; a name is resolved again for each connection
 /// @param port 1 to 65535
 public record PeerAddress(String host, int port) {
     @Override

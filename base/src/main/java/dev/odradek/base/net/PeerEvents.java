@@ -2,27 +2,28 @@ package dev.odradek.base.net;
 
 import io.netty.buffer.ByteBuf;
 
-/// What happens to a connection that was begun, on its loop: `onOpen`, then frames, then
-/// `onClosed`, which is the last, and the only one when it never opened.
+/// The callbacks of an outgoing connection, called on its loop: `onOpen`, then frames, then
+/// `onClosed`. If the connection never opens, only `onClosed` is called.
 public interface PeerEvents {
-    /// The other side took the connection.
+    /// Called when the peer has accepted the connection.
     void onOpen();
 
-    /// @param frame without its length; valid until the method returns, unless retained
+    /// @param frame the payload without the length prefix; valid until the method returns, unless
+    ///   retained
     void onFrame(ByteBuf frame);
 
-    /// The connection ended by itself, or never came about.
+    /// Called if the connection was lost or could not be established.
     void onClosed(Ending ending);
 
-    /// Why.
+    /// The reason why a connection closed.
     enum Ending {
-        /// Nobody listens at the address: it was reached, and refused.
+        /// The host refused the connection because nothing listens at the address.
         REFUSED,
 
-        /// No way there in time, or the host has no address.
+        /// The connection attempt timed out, or the host name could not be resolved.
         UNREACHABLE,
 
-        /// The other side ended it, or its system did.
+        /// The peer or its operating system closed the connection.
         RESET
     }
 }

@@ -3,10 +3,11 @@ package dev.odradek.base.net;
 import dev.odradek.base.task.TaskQueue;
 import java.util.List;
 
-/// The only way to other nodes. On a real node it is sockets on event loops; under simulation a
-/// network that loses, delays and cuts.
+/// The abstraction for all connections to other nodes. A real node uses sockets on event loops; the
+/// simulator uses a network with losses, delays and partitions.
 public interface Peers {
-    /// The loops for replication and other traffic between brokers, at least one; always the same.
+    /// Returns the loops for replication and other inter-broker traffic. The list is not empty and
+    /// never changes.
     List<TaskQueue> loops();
 
     /// The loop for connections that the node's membership in the cluster depends on: the quorum
@@ -16,10 +17,10 @@ public interface Peers {
         return loops().getFirst();
     }
 
-    /// Begins to open a connection; from any thread. Nothing is thrown for what the other side
-    /// does: `events` hears of it.
+    /// Starts opening a connection. May be called from any thread. Connection failures are reported
+    /// to `events`, not thrown.
     ///
-    /// @param loop one of [#loops], or [#controlLoop]; owns the connection, and `events` is called
-    ///   on it alone
+    /// @param loop one of [#loops], or [#controlLoop]; it owns the connection and runs all calls to
+    ///   `events`
     PeerConnection connect(PeerAddress address, TaskQueue loop, PeerEvents events);
 }

@@ -1,7 +1,6 @@
-/// Other nodes: how a node asks them something. Frames of bytes go out and come in; what they mean
-/// is the caller's affair.
+/// Connections to other nodes. They carry frames of bytes, which the caller interprets.
 ///
-/// Threads: each connection has one owner, the loop it was opened on.
+/// Threads: each connection is owned by the loop on which it was opened.
 @NullMarked
 package dev.odradek.base.net;
 

@@ -6,8 +6,8 @@ public interface BlockingCall {
     /// Does the work. It does not own the queue, so it must not touch what the queue owns.
     void run();
 
-    /// [#run] has not returned in time, and the queue continues without it. Called at most once, on
-    /// any thread, before [#complete]; must not block.
+    /// Reports that [#run] has not returned in time and that the queue continues without it. Called
+    /// at most once, on any thread, before [#complete]. Must not block.
     void overdue();
 
     /// Called on the queue after [#run] has returned.

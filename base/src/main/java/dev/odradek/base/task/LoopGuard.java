@@ -21,18 +21,20 @@ public final class LoopGuard {
 
     private LoopGuard() {}
 
-    /// Precedes a call that may block. It is allowed in a detached call, but not on the loop.
+    /// Called before an operation that may block, which is allowed in a detached call but not on
+    /// the loop.
     ///
-    /// @param action for the log, such as "writes"
-    /// @param subject of the action, such as a path
+    /// @param action a verb for the log, such as "writes"
+    /// @param subject the object of the action, such as a path
     public static void checkBlocking(String action, Object subject) {
         if (LoopThread.isOwner()) {
             report(action, subject);
         }
     }
 
-    /// Precedes a call that always waits for the device. It is not allowed in a detached call
-    /// either, because the loop waits some milliseconds for each of those.
+    /// Called before an operation that always waits for the device. Such an operation is not
+    /// allowed in a detached call either, because the loop waits some milliseconds for each
+    /// detached call.
     public static void checkForce(Object subject) {
         if (Thread.currentThread() instanceof LoopThread) {
             report("forces", subject);

@@ -1,6 +1,6 @@
 package dev.odradek.base.task;
 
-/// A task came after its queue was closed: the node is going down.
+/// Thrown if a task is submitted to a closed queue, which means that the node is shutting down.
 public final class QueueClosedException extends IllegalStateException {
     public QueueClosedException(String queue) {
         super("queue " + queue + " is closed");

@@ -3,10 +3,10 @@ package dev.odradek.base.task;
 import dev.odradek.base.time.Clock;
 import java.util.function.IntSupplier;
 
-/// How much the owner of a queue has to do. A queue tells nothing unless it has an owner of its
-/// own, as those of [ThreadTasks] have; until then nothing waits and the owner is idle.
+/// The backlog and idle ratio of a queue. Only a queue with a dedicated thread, such as those of
+/// [ThreadTasks], reports them; otherwise the queue appears empty and idle.
 ///
-/// Threads: the queue writes, any may read.
+/// Threads: the queue writes; any thread may read.
 public final class QueueLoad {
     private static final long WINDOW_NANOS = 30_000_000_000L;
 
@@ -21,14 +21,15 @@ public final class QueueLoad {
     private Look last;
     private Look before;
 
-    /// How long the owner had been idle when somebody looked.
+    /// The cumulative idle time at the time of a read.
     private record Look(long nanos, long idleNanos) {}
 
     public QueueLoad(Clock clock) {
         this(clock, 1);
     }
 
-    /// For the queue of a pool, whose threads tell by [#run]; their average counts.
+    /// Creates the load of a pool, whose threads report through [#run]. The idle ratio is their
+    /// average.
     public QueueLoad(Clock clock, int owners) {
         this.clock = clock;
         this.owners = owners;
@@ -37,17 +38,17 @@ public final class QueueLoad {
         before = last;
     }
 
-    /// @param tasks how many wait now
+    /// @param tasks supplies the current number of queued tasks
     synchronized void ofTasks(IntSupplier tasks) {
         waiting = tasks;
     }
 
-    /// The owner begins to wait for a task.
+    /// Records that the owner starts waiting for a task.
     void ownerWaits() {
         setBusy(0);
     }
 
-    /// The owner has begun, or goes on.
+    /// Records that the owner starts or resumes work.
     void ownerWorks() {
         setBusy(1);
     }
@@ -77,7 +78,7 @@ public final class QueueLoad {
         return idleNanos + (nowNanos - changedNanos) / owners * (owners - busyOwners);
     }
 
-    /// Tasks that wait for the owner; timers do not count before their time.
+    /// Returns the number of queued tasks, excluding timers that are not yet due.
     public int waiting() {
         IntSupplier tasks;
         synchronized (this) {
@@ -86,8 +87,8 @@ public final class QueueLoad {
         return tasks.getAsInt();
     }
 
-    /// The share of its time in which the owner waited for a task, from 0 to 1: over the last half
-    /// minute at least, and since somebody asked before if that is longer ago.
+    /// Returns the fraction of time, from 0 to 1, that the owner waited for a task. It covers at
+    /// least the last 30 seconds, or the time since the previous read if that is longer.
     public synchronized double idleShare() {
         long nowNanos = clock.nanoTime();
         var now = new Look(nowNanos, idleNanos(nowNanos));

@@ -1,8 +1,8 @@
 package dev.odradek.base.task;
 
-/// A timer that has not fired yet, or has.
+/// A handle to a scheduled task, which may already have run.
 public interface ScheduledTask {
-    /// Forgets the timer; does nothing when it has fired. From any thread; a task that is about to
-    /// run may still run when another thread than the owner cancels it.
+    /// Cancels the task; does nothing if it has already run. May be called from any thread. If the
+    /// caller is not the owner, a task that is about to run may still run.
     void cancel();
 }

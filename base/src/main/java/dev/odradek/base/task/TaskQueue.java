@@ -2,25 +2,25 @@ package dev.odradek.base.task;
 
 import dev.odradek.base.check.Invariant;
 
-/// A single-writer queue: its tasks and timers run one after another, in the order they were taken
-/// in, and are the only ones that touch what the queue owns. Event loops are queues of this kind,
-/// too.
+/// A single-writer queue. Its tasks and timers run one at a time in submission order, and only they
+/// access the state that the queue owns. Event loops are task queues too.
 public interface TaskQueue extends TaskExecutor, AutoCloseable {
     String name();
 
-    /// Takes a task in, from any thread.
+    /// Submits a task, from any thread.
     ///
-    /// @return false when the queue is full or closed; the caller answers for that
+    /// @return false if the queue is full or closed, which the caller must handle
     boolean offer(Runnable task);
 
-    /// Takes in a task that must not be refused: the answer to something the owner itself began.
+    /// Submits a task regardless of the queue's capacity, for the completion of work that the owner
+    /// itself started.
     ///
-    /// @throws QueueClosedException when the queue is closed
+    /// @throws QueueClosedException if the queue is closed
     @Override
     void execute(Runnable task);
 
-    /// Runs `task` on this queue after `delayMs`, at least 0; from any thread. After the queue is
-    /// closed it never runs.
+    /// Runs `task` on this queue after `delayMs`, which is at least 0. May be called from any
+    /// thread. The task never runs after the queue is closed.
     ScheduledTask schedule(long delayMs, Runnable task);
 
     /// Runs a call that may block, and then completes it on this queue. Called by the owner.
@@ -36,7 +36,7 @@ public interface TaskQueue extends TaskExecutor, AutoCloseable {
     /// Whether the caller is the owner.
     boolean isOwner();
 
-    /// @throws dev.odradek.base.check.BrokenInvariantException when the caller is not the owner
+    /// @throws dev.odradek.base.check.BrokenInvariantException if the caller is not the owner
     default void checkOwner() {
         if (!isOwner()) {
             Invariant.check(
@@ -44,8 +44,8 @@ public interface TaskQueue extends TaskExecutor, AutoCloseable {
         }
     }
 
-    /// Finishes the tasks already taken in, drops timers, and waits for the owner to end. Not
-    /// called by the owner.
+    /// Runs the tasks already submitted, discards timers, and waits for the owner thread to exit.
+    /// Must not be called by the owner.
     @Override
     void close();
 }

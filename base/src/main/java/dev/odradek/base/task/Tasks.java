@@ -1,20 +1,22 @@
 package dev.odradek.base.task;
 
-/// Makes queues and pools: the only source of threads below the broker's rim.
+/// Creates task queues and worker pools. Apart from the broker's outermost layer, all code gets its
+/// threads from here.
 public interface Tasks {
-    /// A queue with an owner of its own.
+    /// Creates a queue with a dedicated thread.
     ///
-    /// @param capacity tasks that may wait before [TaskQueue#offer] refuses; at least 1
+    /// @param capacity the number of queued tasks at which [TaskQueue#offer] rejects more; at least
+    ///   1
     TaskQueue queue(String name, int capacity);
 
-    /// As [#queue(String, int)], for who wants to know how busy the queue's owner is.
+    /// Like [#queue(String, int)], but also measures how busy the queue is.
     ///
-    /// @param load learns that, where tasks take time
+    /// @param load receives the measurements, if tasks run in real time
     default TaskQueue queue(String name, int capacity, QueueLoad load) {
         return queue(name, capacity);
     }
 
-    /// A pool of at most `threads` threads, at least 1.
+    /// Creates a pool of at most `threads` threads, which must be at least 1.
     WorkerPool pool(String name, int threads);
 
     /// The number of processors to size pools for. The default is fixed, so that simulations and

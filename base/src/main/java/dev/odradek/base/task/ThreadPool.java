@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 /// exit after a minute. A thread starts only if none is idle. `ThreadPoolExecutor` does neither: it
 /// starts a thread for every task until it is full, and then uses all of them in turn.
 ///
-/// Submitting a task takes no lock, because all event loops may submit to one pool. No task is left
-/// behind: a submitter queues its task and then looks for a thread, while a thread first declares
-/// itself idle or gone and then looks at the queue.
+/// Submitting a task takes no lock, because all event loops may submit to one pool. No wakeup is
+/// lost: a submitter queues its task and then looks for a thread, while a thread first marks itself
+/// as idle or exited and then checks the queue.
 final class ThreadPool implements WorkerPool {
     private static final Logger log = LoggerFactory.getLogger(ThreadPool.class);
     private static final long IDLE_MS = 60_000;
@@ -42,7 +42,7 @@ final class ThreadPool implements WorkerPool {
     private final Deque<Worker> idle = new ConcurrentLinkedDeque<>();
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
 
-    /// Threads that run or are being started.
+    /// The number of threads that are running or starting.
     private final AtomicInteger threadCount = new AtomicInteger();
 
     private final AtomicInteger startedCount = new AtomicInteger();
@@ -55,7 +55,7 @@ final class ThreadPool implements WorkerPool {
 
     ThreadPool(String name, int threads, long idleMs, BiConsumer<String, Throwable> onFailure) {
         if (threads < 1) {
-            throw new IllegalArgumentException("pool " + name + " has " + threads + " threads");
+            throw new IllegalArgumentException("Pool " + name + " needs at least 1 thread, not " + threads);
         }
         this.name = name;
         this.threadsMax = threads;
@@ -126,7 +126,8 @@ final class ThreadPool implements WorkerPool {
     public void close() {
         if (!awaitExit(Long.MAX_VALUE)) {
             interruptAll();
-            // The caller was interrupted, and learns that when the threads have exited.
+            // The caller was interrupted. Restore its interrupt status after the threads have
+            // exited.
             do {
                 Thread.interrupted();
             } while (!awaitExit(Long.MAX_VALUE));
@@ -138,15 +139,12 @@ final class ThreadPool implements WorkerPool {
     public void close(long patienceMs) {
         if (!awaitExit(patienceMs)) {
             log.warn(
-                    "{} tasks of {} have not ended within {} ms, and are interrupted",
-                    threadCount.get(),
-                    name,
-                    patienceMs);
+                    "Interrupting {} tasks of pool {} that did not complete within {} ms", threadCount.get(), name, patienceMs);
             interruptAll();
         }
     }
 
-    /// Makes one more thread look at the queue, unless all are busy.
+    /// Wakes or starts one more thread to check the queue, unless all threads are busy.
     private void findThread() {
         Worker worker = idle.pollFirst();
         if (worker != null) {
@@ -186,7 +184,7 @@ final class ThreadPool implements WorkerPool {
     }
 
     private void checkExit() {
-        // In this order: a task that has left the queue has a thread until it ends.
+        // The order matters: a task that has left the queue holds a thread until it completes.
         if (closed && waiting.isEmpty() && threadCount.get() == 0) {
             allExited.countDown();
         }
@@ -229,17 +227,18 @@ final class ThreadPool implements WorkerPool {
         @Override
         public void run() {
             while (runNext() || awaitTask()) {
-                // An interrupt was meant for the task that has ended.
+                // Clear any interrupt that was meant for the completed task.
                 Thread.interrupted();
             }
             remove(this);
             if (!waiting.isEmpty()) {
-                // Its submitter may have counted on this thread.
+                // The submitter of the queued task may have relied on this thread.
                 findThread();
             }
         }
 
-        /// A frame of its own, so that an idle thread does not keep its last task reachable.
+        /// Runs the next task in a separate stack frame, so that an idle thread does not keep its
+        /// last task reachable.
         private boolean runNext() {
             Runnable next = waiting.poll();
             if (next == null) {
@@ -262,7 +261,8 @@ final class ThreadPool implements WorkerPool {
             }
         }
 
-        /// @return false if the thread is to exit: it was idle for too long, or the pool is closed
+        /// @return false if the thread should exit, because it was idle for too long or the pool is
+        ///   closed
         private boolean awaitTask() {
             isWoken = false;
             idle.addFirst(this);

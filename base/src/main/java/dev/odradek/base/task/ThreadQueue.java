@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One thread, a queue of tasks and a heap of timers under one lock. The thread waits for the
-/// earlier of the next task and the next deadline, so an idle queue costs nothing.
+/// A single thread with a task queue and a timer heap under one lock. The thread blocks until the
+/// next task or deadline, so an idle queue costs nothing.
 final class ThreadQueue implements TaskQueue {
     private final String name;
     private final int capacity;
@@ -33,7 +33,7 @@ final class ThreadQueue implements TaskQueue {
             Clock clock,
             QueueLoad load,
             BiConsumer<String, Throwable> onFailure) {
-        Invariant.check(capacity > 0, "queue %s needs a capacity, not %d", name, capacity);
+        Invariant.check(capacity > 0, "capacity of queue %s must be positive, not %d", name, capacity);
         this.name = name;
         this.capacity = capacity;
         this.clock = clock;
@@ -41,7 +41,7 @@ final class ThreadQueue implements TaskQueue {
         this.onFailure = onFailure;
     }
 
-    /// How many tasks wait.
+    /// Returns the number of queued tasks.
     int waiting() {
         lock.lock();
         try {
@@ -85,7 +85,7 @@ final class ThreadQueue implements TaskQueue {
 
     @Override
     public ScheduledTask schedule(long delayMs, Runnable task) {
-        Invariant.check(delayMs >= 0, "delay of %d ms on queue %s", delayMs, name);
+        Invariant.check(delayMs >= 0, "negative delay of %d ms on queue %s", delayMs, name);
         lock.lock();
         try {
             var timer = new Timer(deadlineNanos(delayMs), timersMade++, task);
@@ -106,7 +106,7 @@ final class ThreadQueue implements TaskQueue {
 
     @Override
     public void close() {
-        Invariant.check(!isOwner(), "queue %s cannot wait for itself", name);
+        Invariant.check(!isOwner(), "queue %s cannot be closed from its own thread", name);
         Thread last;
         lock.lock();
         try {
@@ -134,7 +134,8 @@ final class ThreadQueue implements TaskQueue {
         tasks.add(task);
     }
 
-    /// With the lock, so that the thread finds what its caller puts in next.
+    /// Called with the lock held, so that the thread sees the task or timer that the caller adds
+    /// next.
     private void startOrWake() {
         if (thread != null) {
             changed.signal();
@@ -148,7 +149,7 @@ final class ThreadQueue implements TaskQueue {
             runs = true;
         } finally {
             if (!runs) {
-                // The machine has no thread to give now; the next task asks again.
+                // The OS cannot create a thread now. The next submission tries again.
                 thread = null;
             }
         }
@@ -169,12 +170,13 @@ final class ThreadQueue implements TaskQueue {
         try {
             onFailure.accept(name, failure);
         } catch (Throwable untold) {
-            // Without memory for its words, say. The tasks behind must run all the same.
+            // The handler itself failed, for example for lack of memory. The remaining tasks must
+            // still run.
             failure.addSuppressed(untold);
         }
     }
 
-    /// The next task or due timer; null when the queue is closed and empty.
+    /// Returns the next task or due timer, or null if the queue is closed and empty.
     private @Nullable Runnable next() {
         lock.lock();
         try {
@@ -202,7 +204,7 @@ final class ThreadQueue implements TaskQueue {
     }
 
     @SuppressWarnings(
-            "WaitNotInLoop") // next() is the loop: it looks at tasks, timers and the end again
+            "WaitNotInLoop") // next() loops and rechecks the tasks, the timers and the closed flag.
     private void await(long waitNanos) {
         try {
             if (waitNanos == Long.MAX_VALUE) {
@@ -211,7 +213,8 @@ final class ThreadQueue implements TaskQueue {
                 changed.awaitNanos(waitNanos);
             }
         } catch (InterruptedException e) {
-            // Nobody owns this thread but the queue, and the queue ends it by close().
+            // An interrupt is unexpected: only the queue owns this thread, and close() stops it
+            // without one.
             tell(e);
         }
     }
@@ -231,7 +234,8 @@ final class ThreadQueue implements TaskQueue {
         }
     }
 
-    /// Ordered by deadline, then by age, so that equal deadlines fire in the order they were set.
+    /// Ordered by deadline, then by creation, so that timers with equal deadlines fire in
+    /// scheduling order.
     private final class Timer implements ScheduledTask, Runnable, Comparable<Timer> {
         private final long deadlineNanos;
         private final long number;

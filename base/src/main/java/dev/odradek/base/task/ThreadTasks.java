@@ -3,14 +3,15 @@ package dev.odradek.base.task;
 import dev.odradek.base.time.Clock;
 import java.util.function.BiConsumer;
 
-/// Tasks on platform threads, named after their queue or pool. A thread begins with its first task
-/// and waits without polling until the next task or the next timer's time.
+/// Runs tasks on platform threads that are named after their queue or pool. A thread starts with
+/// its first task, and blocks without polling until the next task or timer is due.
 public final class ThreadTasks implements Tasks {
     private final Clock clock;
     private final BiConsumer<String, Throwable> onFailure;
 
-    /// @param onFailure told the name of the queue and what a task threw: a bug, since tasks answer
-    ///   for their own errors; the queue goes on unless this ends the process
+    /// @param onFailure called with the queue name and any exception that a task throws, which is a
+    ///   bug because tasks handle their own errors; the queue continues unless the handler exits
+    ///   the process
     public ThreadTasks(Clock clock, BiConsumer<String, Throwable> onFailure) {
         this.clock = clock;
         this.onFailure = onFailure;

@@ -1,8 +1,7 @@
-/// Who does the work: single-writer queues with timers, and named pools for work that blocks. The
-/// production side makes platform threads; a simulation runs the same tasks on one thread in
-/// virtual time.
+/// Task execution: single-writer queues with timers, and named pools for blocking work. Production
+/// uses platform threads; a simulation runs the same tasks on one thread in virtual time.
 ///
-/// Threads: each queue has one owner, its own thread; pools have as many as they are given.
+/// Threads: each queue is owned by its own thread; each pool has a configured number of threads.
 @NullMarked
 package dev.odradek.base.task;
 

@@ -1,15 +1,16 @@
 package dev.odradek.base.text;
 
-/// The loggers of ours that are named as Kafka's, whose logging configurations give each of them a
-/// file.
+/// The loggers that have the same names as in Kafka, whose logging configurations route each to its
+/// own file.
 public final class LogNames {
-    /// One line for each partition that this node begins to lead or to follow, or a sum of many.
+    /// Logs one line for each partition that this node starts to lead or follow, or a summary of
+    /// many.
     public static final String STATE_CHANGES = "state.change.logger";
 
-    /// What clients were refused.
+    /// Logs denied operations.
     public static final String AUTHORIZER = "kafka.authorizer.logger";
 
-    /// Requests, each or the slow ones.
+    /// Logs all requests, or only slow ones.
     public static final String REQUESTS = "kafka.request.logger";
 
     private LogNames() {}

@@ -1,20 +1,21 @@
 package dev.odradek.base.text;
 
-/// Text from outside, made fit for a log line.
+/// Escapes untrusted text for log lines.
 public final class LogText {
     private static final int QUOTED_CHARS_MAX = 128;
     private static final int LINE_CHARS_MAX = 1024;
 
     private LogText() {}
 
-    /// `text` in double quotes, cut to 128 characters, with everything but printable ASCII written
-    /// as `\\uXXXX`, so that it can neither break the line nor steer a terminal.
+    /// Returns `text` in double quotes, truncated to 128 characters. Everything except printable
+    /// ASCII is escaped as `\\uXXXX`, so that the text can neither break the line nor control a
+    /// terminal.
     public static String quoted(String text) {
         return '"' + escaped(text, QUOTED_CHARS_MAX, true) + '"';
     }
 
-    /// A line that may hold text from outside, cut to 1024 characters and escaped as by [#quoted],
-    /// but for the quotes.
+    /// Returns a line that may contain untrusted text, truncated to 1024 characters and escaped as
+    /// in [#quoted], except for quotes.
     public static String line(String text) {
         return escaped(text, LINE_CHARS_MAX, false);
     }

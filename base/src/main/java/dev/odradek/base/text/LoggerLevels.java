@@ -3,20 +3,20 @@ package dev.odradek.base.text;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The loggers of this process and their levels, by Kafka's names of them: FATAL, ERROR, WARN,
-/// INFO, DEBUG, TRACE. Levels are not stored: a restart begins with the usual ones.
+/// The loggers of this process and their levels, with Kafka's level names: FATAL, ERROR, WARN,
+/// INFO, DEBUG, TRACE. Changes are not persisted, so a restart restores the configured levels.
 ///
 /// Thread-safe.
 public interface LoggerLevels {
-    /// The logger above all others.
+    /// The name of the root logger.
     String ROOT = "root";
 
-    /// The loggers that exist, by name, each with the level that holds for it, be it its own or
-    /// that of a logger above.
+    /// Returns the effective level of each existing logger, whether its own or inherited, by logger
+    /// name.
     Map<String, String> all();
 
-    /// Changes the level of a logger that exists.
+    /// Changes the level of an existing logger.
     ///
-    /// @param level null to have that of the start again
+    /// @param level the new level, or null to restore the level at startup
     void set(String logger, @Nullable String level);
 }

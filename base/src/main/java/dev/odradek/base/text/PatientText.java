@@ -2,15 +2,16 @@ package dev.odradek.base.text;
 
 import java.util.regex.Pattern;
 
-/// Texts that a regular expression may look at so often and no more, all of them together: some
-/// expressions would keep whoever asks busy for ever.
+/// Matches regular expressions with a budget of character reads that is shared by all inputs,
+/// because some expressions would otherwise backtrack almost forever.
 public final class PatientText implements CharSequence {
     private static final long LOOKS = 1_000_000;
 
-    /// Many texts take long without being the expression's fault.
+    /// The extra budget per input character, so that many inputs do not exhaust the budget of a
+    /// harmless expression.
     private static final long LOOKS_PER_CHARACTER = 100;
 
-    /// The expression has looked too often.
+    /// Thrown if the expression has exhausted the budget.
     public static final class OverException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -22,7 +23,7 @@ public final class PatientText implements CharSequence {
     private String text = "";
     private long looksLeft = LOOKS;
 
-    /// @throws OverException when that takes too long
+    /// @throws OverException if matching exhausts the budget
     public boolean matches(Pattern pattern, String next) {
         text = next;
         looksLeft += LOOKS_PER_CHARACTER * next.length();

@@ -1,6 +1,6 @@
-/// Texts from outside, and what is asked of them.
+/// Safe logging and matching of untrusted text, and the names and levels of loggers.
 ///
-/// Threads: each object has one.
+/// Threads: each instance is used by one thread.
 @NullMarked
 package dev.odradek.base.text;
 

@@ -1,20 +1,20 @@
 package dev.odradek.base.time;
 
-/// Wall time for what people and records see, monotonic time for durations. The two are never
-/// mixed: a wall clock jumps.
+/// Provides wall-clock time for timestamps and monotonic time for durations. The two must not be
+/// mixed, because the wall clock can jump.
 public interface Clock {
-    /// Milliseconds since the Unix epoch, in UTC; may go back.
+    /// Returns milliseconds since the Unix epoch, in UTC. The value may decrease.
     long wallMs();
 
-    /// Nanoseconds from an arbitrary origin; never goes back.
+    /// Returns nanoseconds since an arbitrary origin. The value never decreases.
     long nanoTime();
 
-    /// Milliseconds from the origin of [#nanoTime()]; never goes back.
+    /// Returns milliseconds since the origin of [#nanoTime()]. The value never decreases.
     default long monotonicMs() {
         return nanoTime() / 1_000_000;
     }
 
-    /// The machine's clock.
+    /// Returns the system clock.
     static Clock system() {
         return SystemClock.INSTANCE;
     }

@@ -2,18 +2,18 @@ package dev.odradek.base.time;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps what is counted, such as bytes or connections, to a rate.
+/// Limits the rate of a quantity, such as bytes or connections.
 ///
-/// All it knows is the moment at which everything counted so far is through at the rate. After a
-/// quiet time some may come at once (the burst); who went far beyond the rate waits for some time,
-/// and no longer (the debt).
+/// The only state is the time at which everything counted so far is paid off at the given rate.
+/// After a quiet period, a limited amount is allowed at once (the burst). The wait of a caller that
+/// far exceeded the rate is capped (the debt).
 ///
-/// Thread-safe without a lock: all clients of a node may share one quota.
+/// Thread-safe without a lock, because all clients of a node may share one quota.
 public final class RateLimiter {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// Sums of a few of these do not overflow.
+    /// Small enough that sums of a few such values do not overflow.
     private static final long NANOS_MAX = Long.MAX_VALUE / 4;
 
     private static final long NOTHING_COUNTED = Long.MIN_VALUE;
@@ -22,9 +22,9 @@ public final class RateLimiter {
     private final long debtNanosMax;
     private final AtomicLong throughNanos = new AtomicLong(NOTHING_COUNTED);
 
-    /// @param burstMs how much may come at once after a quiet time: what the rate gives in this
-    ///   time
-    /// @param debtMsMax the longest that anybody has to wait; Long.MAX_VALUE for no bound
+    /// @param burstMs the amount allowed at once after a quiet period, expressed as time at the
+    ///   rate
+    /// @param debtMsMax the maximum wait, or Long.MAX_VALUE for no limit
     public RateLimiter(long burstMs, long debtMsMax) {
         this.burstNanos = nanos(burstMs);
         this.debtNanosMax = nanos(debtMsMax);
@@ -34,20 +34,20 @@ public final class RateLimiter {
         return Math.min(ms, NANOS_MAX / NANOS_PER_MS) * NANOS_PER_MS;
     }
 
-    /// Counts `amount`, whatever the rate.
+    /// Counts `amount` even if it exceeds the rate.
     ///
-    /// @param perSecond the rate as it is now
+    /// @param perSecond the current rate limit
     /// @param nowNanos [Clock#nanoTime]
     public void count(double amount, double perSecond, long nowNanos) {
         var _ = countWithin(Long.MAX_VALUE, nanos(amount, perSecond), nowNanos);
     }
 
-    /// Counts `amount` if the rate allows it now; false when it does not.
+    /// Counts `amount` if the rate allows it now, and returns whether it did.
     public boolean tryCount(double amount, double perSecond, long nowNanos) {
         return countWithin(0, nanos(amount, perSecond), nowNanos);
     }
 
-    /// Counts `costNanos` unless that leads more than `aheadNanosMax` ahead of the rate.
+    /// Counts `costNanos` unless the total would be more than `aheadNanosMax` ahead of the rate.
     private boolean countWithin(long aheadNanosMax, long costNanos, long nowNanos) {
         while (true) {
             long through = throughNanos.get();
@@ -62,25 +62,27 @@ public final class RateLimiter {
         }
     }
 
-    /// How long until the rate allows `amount` more, in ms, rounded up; 0 when it does now.
+    /// Returns the milliseconds, rounded up, until the rate allows `amount` more, or 0 if it does
+    /// now.
     public long waitMs(double amount, double perSecond, long nowNanos) {
         long aheadNanos = aheadNanos(nowNanos) + nanos(amount, perSecond);
         return Math.ceilDiv(Math.max(0, aheadNanos), NANOS_PER_MS);
     }
 
-    /// How much could come now and be through at the rate in `withinMs`; 0 when what was counted
-    /// takes longer.
+    /// Returns the amount that could be counted now and paid off within `withinMs`, or 0 if the
+    /// current debt takes longer.
     public double room(long withinMs, double perSecond, long nowNanos) {
         long leftNanos = withinMs * NANOS_PER_MS - aheadNanos(nowNanos);
         return Math.max(0, leftNanos) / NANOS_PER_SECOND * perSecond;
     }
 
-    /// Whether what was counted makes no difference any more.
+    /// Whether the full burst is available again, so that past counts have no effect.
     public boolean isIdle(long nowNanos) {
         return aheadNanos(nowNanos) == -burstNanos;
     }
 
-    /// How far what was counted is ahead of the rate; negative for what may still come at once.
+    /// Returns how far the counted amount is ahead of the rate. A negative value is the remaining
+    /// burst.
     private long aheadNanos(long nowNanos) {
         return aheadNanos(throughNanos.get(), nowNanos);
     }

@@ -1,6 +1,6 @@
 package dev.odradek.base.time;
 
-/// The one place that asks the machine for the time.
+/// The only class that reads the system time.
 enum SystemClock implements Clock {
     INSTANCE;
 

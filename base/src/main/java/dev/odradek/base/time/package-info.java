@@ -1,5 +1,5 @@
-/// The time, given and never taken: production code asks a [dev.odradek.base.time.Clock] that it
-/// was handed, so that a simulation can own it.
+/// Injectable time. Production code reads only the [dev.odradek.base.time.Clock] that it was given,
+/// so that a simulation can control time.
 ///
 /// Threads: any.
 @NullMarked
