@@ -137,7 +137,8 @@ public final class ColdReads implements AutoCloseable {
                             loaded.onLoaded(failure);
                         });
         if (!taken) {
-            loaded.onLoaded(new IOException("Cannot read from disk because the node is shutting down"));
+            loaded.onLoaded(
+                    new IOException("Cannot read from disk because the node is shutting down"));
         }
     }
 

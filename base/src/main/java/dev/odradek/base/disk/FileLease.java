@@ -22,7 +22,8 @@ public final class FileLease {
 
     /// Adds a reference to a lease that the caller already holds.
     public FileLease retain() {
-        Invariant.check(tryRetain(), "lease of %s was retained after its last release", file.path());
+        Invariant.check(
+                tryRetain(), "lease of %s was retained after its last release", file.path());
         return this;
     }
 

@@ -149,7 +149,9 @@ public final class HandleCache implements AutoCloseable {
 
     private void giveUpSome() {
         warnOnce.warn(
-                "The process ran out of file descriptors, so cached files are being closed." + " Raise the open files limit (ulimit -n, LimitNOFILE) or lower" + " odradek.open.files.max (logged once)");
+                "The process ran out of file descriptors, so cached files are being closed."
+                        + " Raise the open files limit (ulimit -n, LimitNOFILE) or lower"
+                        + " odradek.open.files.max (logged once)");
         int count = (int) (leases.estimatedSize() / SHARE_GIVEN_UP) + 1;
         leases.policy()
                 .eviction()

@@ -98,7 +98,11 @@ final class LinuxSync implements FileSystemFlush {
         if (error != 0) {
             if (reportsAll) {
                 log.warn(
-                        "A write to the file system of {} failed (errno {}). Until the next" + " restart, files are flushed individually to detect whether" + " any of this node's files are affected", directory, error);
+                        "A write to the file system of {} failed (errno {}). Until the next"
+                                + " restart, files are flushed individually to detect whether"
+                                + " any of this node's files are affected",
+                        directory,
+                        error);
             }
             // The error is reported only once, and does not identify the file.
             reportsAll = false;
@@ -133,7 +137,8 @@ final class LinuxSync implements FileSystemFlush {
         try {
             return Files.getFileStore(directory).type();
         } catch (IOException e) {
-            log.debug("Failed to determine the file system type of {}: {}", directory, e.toString());
+            log.debug(
+                    "Failed to determine the file system type of {}: {}", directory, e.toString());
             return "unknown";
         }
     }

@@ -12,7 +12,10 @@ public final class OutOfHandlesException extends IOException {
     /// @param cause the operating system's error
     public OutOfHandlesException(Path path, @Nullable IOException cause) {
         super(
-                "Failed to open " + path + ": too many open files. Raise the open files limit (ulimit -n," + " LimitNOFILE) or lower odradek.open.files.max",
+                "Failed to open "
+                        + path
+                        + ": too many open files. Raise the open files limit (ulimit -n,"
+                        + " LimitNOFILE) or lower odradek.open.files.max",
                 cause);
     }
 }

@@ -147,7 +147,8 @@ public final class Histogram implements Metric {
             case "98thPercentile" -> quantile(0.98);
             case "99thPercentile" -> quantile(0.99);
             case "999thPercentile" -> quantile(0.999);
-            default -> throw new IllegalArgumentException("Unknown histogram attribute " + attribute);
+            default ->
+                    throw new IllegalArgumentException("Unknown histogram attribute " + attribute);
         };
     }
 }

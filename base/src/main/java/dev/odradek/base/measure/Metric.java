@@ -44,7 +44,8 @@ public sealed interface Metric permits Metric.Gauge, Metric.Group, Meter, Histog
         public Object read(String attribute) {
             Supplier<?> value = values.get(attribute);
             if (value == null) {
-                throw new IllegalArgumentException("Unknown attribute " + attribute + "; expected one of " + values.keySet());
+                throw new IllegalArgumentException(
+                        "Unknown attribute " + attribute + "; expected one of " + values.keySet());
             }
             return value.get();
         }

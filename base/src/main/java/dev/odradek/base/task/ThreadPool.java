@@ -55,7 +55,8 @@ final class ThreadPool implements WorkerPool {
 
     ThreadPool(String name, int threads, long idleMs, BiConsumer<String, Throwable> onFailure) {
         if (threads < 1) {
-            throw new IllegalArgumentException("Pool " + name + " needs at least 1 thread, not " + threads);
+            throw new IllegalArgumentException(
+                    "Pool " + name + " needs at least 1 thread, not " + threads);
         }
         this.name = name;
         this.threadsMax = threads;
@@ -139,7 +140,10 @@ final class ThreadPool implements WorkerPool {
     public void close(long patienceMs) {
         if (!awaitExit(patienceMs)) {
             log.warn(
-                    "Interrupting {} tasks of pool {} that did not complete within {} ms", threadCount.get(), name, patienceMs);
+                    "Interrupting {} tasks of pool {} that did not complete within {} ms",
+                    threadCount.get(),
+                    name,
+                    patienceMs);
             interruptAll();
         }
     }

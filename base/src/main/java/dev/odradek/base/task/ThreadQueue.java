@@ -33,7 +33,8 @@ final class ThreadQueue implements TaskQueue {
             Clock clock,
             QueueLoad load,
             BiConsumer<String, Throwable> onFailure) {
-        Invariant.check(capacity > 0, "capacity of queue %s must be positive, not %d", name, capacity);
+        Invariant.check(
+                capacity > 0, "capacity of queue %s must be positive, not %d", name, capacity);
         this.name = name;
         this.capacity = capacity;
         this.clock = clock;
