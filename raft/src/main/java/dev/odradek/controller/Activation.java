@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a controller writes first when it becomes the active one. Source: Kafka 4.3.1
+/// The records that a controller writes first when it becomes active. Source: Kafka 4.3.1
 /// ActivationRecordsGenerator.
 final class Activation {
     private Activation() {}
 
-    /// @param bootstrap the records that formatting wrote; with none, those that a fresh cluster at
-    ///   the newest stable version has
-    /// @param transactionOpen the log ends within a transaction
+    /// @param bootstrap the records written by formatting; if empty, the defaults of a new cluster
+    ///   at the latest production version apply
+    /// @param transactionOpen whether the log ends inside a metadata transaction
     /// @throws IllegalStateException if the log is empty and `bootstrap` sets a feature level that
     ///   is not `supported`
     static List<VersionedRecord> records(

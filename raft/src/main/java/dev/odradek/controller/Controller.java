@@ -42,19 +42,19 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The controller of this node: follows the metadata log, and while this node leads the quorum,
-/// answers what is asked of the cluster.
+/// The controller of this node. It follows the metadata log, and serves controller requests while
+/// this node leads the quorum.
 ///
-/// A request is decided against the newest image, which holds what was appended and may not be
-/// committed yet; its records are appended and applied to that image at once, so that the next
-/// request sees them; it is answered when they are committed. When the leadership is lost, what was
-/// not answered gets NOT_CONTROLLER, and the newest image goes back to the committed one.
+/// A request is decided against the newest image, which includes appended records that may not be
+/// committed yet. The resulting records are appended and applied to that image immediately, so that
+/// the next request sees them. The response is sent when they are committed. If leadership is lost,
+/// pending requests fail with NOT_CONTROLLER and the newest image reverts to the committed one.
 ///
 /// ```
-///           leads, all before is replayed
-///  standby ------------------------------> active
-///          <------------------------------
-///           another leads, or none
+///           elected, earlier records replayed
+///  standby ----------------------------------> active
+///          <----------------------------------
+///           leadership lost
 /// ```
 ///
 /// Source: Kafka 4.3.1 QuorumController.
@@ -63,16 +63,16 @@ public final class Controller implements QuorumListener {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final BugLog bugs = new BugLog(LOG);
 
-    /// Records in one batch, and in one atomic change, at most.
+    /// The maximum number of records in one batch, and therefore in one atomic change.
     private static final int BATCH_RECORDS_MAX = 10_000;
 
-    /// A controller that is alone looks so many idle intervals apart whether it still is.
+    /// The number of idle intervals between checks for other nodes while this node is the only one.
     private static final long LOOK_FOR_OBSERVERS = 10;
 
-    /// Stands for the absence of a claimed epoch.
+    /// The claimed epoch of a controller that is not active.
     private static final int STANDBY = -1;
 
-    /// An answer that waits for an offset to be committed.
+    /// A response that waits for an offset to be committed.
     private record Pending(long offset, Runnable committed, Runnable lost) {}
 
     private final TaskQueue queue;
@@ -94,10 +94,10 @@ public final class Controller implements QuorumListener {
     private volatile ClusterImage committed = ClusterImage.EMPTY;
     private volatile int claimedEpoch = STANDBY;
 
-    /// @param queue its owner
-    /// @param bootstrap what `bootstrap.checkpoint` holds, empty when there is none
-    /// @param mutations what clients may change
-    /// @param random for topic ids and placement
+    /// @param queue the queue that owns the controller
+    /// @param bootstrap the records of `bootstrap.checkpoint`, or empty if the file does not exist
+    /// @param mutations the controller mutation quotas of clients
+    /// @param random the source of topic IDs and replica placement
     public Controller(
             TaskQueue queue,
             Clock clock,
@@ -130,34 +130,34 @@ public final class Controller implements QuorumListener {
                         clock::wallMs);
     }
 
-    /// The newest committed image; any thread.
+    /// Returns the newest committed image. May be called from any thread.
     public ClusterImage committedImage() {
         return committed;
     }
 
-    /// Whether this node is the active controller; any thread.
+    /// Whether this node is the active controller. May be called from any thread.
     public boolean isActive() {
         return claimedEpoch != STANDBY;
     }
 
-    /// When each broker was last heard of, by the clock's [Clock#monotonicMs()]; empty unless this
-    /// node is active. Any thread.
+    /// Returns the time of each broker's last heartbeat, by [Clock#monotonicMs()]. Empty unless
+    /// this node is active. May be called from any thread.
     public Map<Integer, Long> heartbeats() {
         return isActive() ? sessions.heard() : Map.of();
     }
 
-    /// What this controller measures of itself; any thread.
+    /// Returns the controller's metrics. May be called from any thread.
     public ControllerMeters meters() {
         return meters;
     }
 
-    /// Asks something of the controller; any thread. `reply` gets exactly one response: when the
-    /// change is committed, or at once when it is refused or nothing changes; on the controller's
-    /// queue, where it must not block.
+    /// Submits a request, from any thread. `reply` receives exactly one response: when the change
+    /// is committed, or immediately if the request is rejected or changes nothing. It runs on the
+    /// controller's queue and must not block.
     ///
-    /// Errors: NOT_CONTROLLER when this node is not active or stops being it before the change is
-    /// committed, which may then still happen; REQUEST_TIMED_OUT when too much is waiting;
-    /// POLICY_VIOLATION when one change is too large.
+    /// Errors: NOT_CONTROLLER if this node is not active, or loses leadership before the change is
+    /// committed, in which case the change may still take effect; REQUEST_TIMED_OUT if the queue is
+    /// full; POLICY_VIOLATION if a single change is too large.
     public <Q extends Message, R extends Message> void submit(
             Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
         var row = ControllerApis.of(api);
@@ -182,14 +182,14 @@ public final class Controller implements QuorumListener {
         }
     }
 
-    /// The caller has found that nobody listens at the address of a broker; any thread. The broker
-    /// is fenced at once instead of after `broker.session.timeout.ms`, and its successor may
-    /// register. A controller that is not active keeps it in mind for a session timeout, in case
-    /// that it takes over. Does nothing when the broker has registered anew since, or was heard of.
-    /// Where it listens, [#committedImage()] tells.
+    /// Reports that a broker's address refuses connections. May be called from any thread. The
+    /// broker is fenced immediately instead of after `broker.session.timeout.ms`, and its next
+    /// incarnation may register. A standby controller remembers the report for one session timeout,
+    /// in case it becomes active. Does nothing if the broker has since registered again or sent a
+    /// heartbeat. The broker's address is in [#committedImage()].
     ///
-    /// @param brokerEpoch of the registration that had the address
-    /// @param sinceMs [Clock#monotonicMs()] when the caller began to find out
+    /// @param brokerEpoch the epoch of the registration that had the address
+    /// @param sinceMs the [Clock#monotonicMs()] at which the caller started its probe
     public void brokerIsGone(int brokerId, long brokerEpoch, long sinceMs) {
         queue.offer(() -> {
             if (isActive()) {
@@ -229,7 +229,7 @@ public final class Controller implements QuorumListener {
                     () -> reply.accept(decision.response()),
                     () -> refuse.accept(ErrorCode.NOT_CONTROLLER));
         } catch (NotLeaderException e) {
-            LOG.info("no longer the active controller: {}", e.leader());
+            LOG.info("No longer the active controller; the quorum leader is now {}", e.leader());
             standBy();
             refuse.accept(ErrorCode.NOT_CONTROLLER);
         } catch (BatchTooLargeException e) {
@@ -291,10 +291,10 @@ public final class Controller implements QuorumListener {
                 case UnregisterBrokerRecord r -> sessions.unregistered(r.brokerId());
                 case BrokerRegistrationChangeRecord r -> {
                     if (r.fenced() == 1) {
-                        LOG.info("Broker {} is fenced", r.brokerId());
+                        LOG.info("Fenced broker {}", r.brokerId());
                         sessions.fenced(r.brokerId());
                     } else if (r.fenced() == -1) {
-                        LOG.info("Broker {} is unfenced", r.brokerId());
+                        LOG.info("Unfenced broker {}", r.brokerId());
                     }
                     if (r.inControlledShutdown() == 1) {
                         sessions.shuttingDown(r.brokerId(), last);
@@ -315,7 +315,11 @@ public final class Controller implements QuorumListener {
             try {
                 committed(batch);
             } catch (MetadataReplayException e) {
-                LOG.error("cannot follow the metadata log at offset {}", batch.baseOffset(), e);
+                LOG.error(
+                        "Failed to replay the metadata log at offset {}. This controller stops"
+                                + " applying records and cannot become active",
+                        batch.baseOffset(),
+                        e);
                 standBy();
                 cannotReplay = true;
             }
@@ -328,7 +332,8 @@ public final class Controller implements QuorumListener {
             history.commitOwn(batch);
         } else {
             history.follow(batch);
-            // What an old leader wrote last may be committed by the next one, long after.
+            // Credit the current leader, not the batch's author: an old leader's last records may
+            // be committed much later by its successor.
             if (leaderId != LeaderAndEpoch.UNKNOWN_LEADER) {
                 sessions.leaderHeard(leaderId, clock.monotonicMs());
             }
@@ -338,7 +343,7 @@ public final class Controller implements QuorumListener {
             tell(pending.remove().committed());
         }
         boolean isDue = snapshots.onRecords(batch.sizeBytes());
-        // While the past is replayed at the start, a snapshot would be of the past.
+        // During the replay at startup, before a leader is known, a snapshot would be outdated.
         if (isDue
                 && knowsLeader
                 && !history.isInTransaction()
@@ -351,7 +356,11 @@ public final class Controller implements QuorumListener {
         snapshots.onSnapshot();
         quorum.writeSnapshot(
                 image,
-                isWritten -> LOG.debug("snapshot up to {}: {}", image.provenance(), isWritten));
+                isWritten ->
+                        LOG.debug(
+                                "Snapshot up to {} finished, written: {}",
+                                image.provenance(),
+                                isWritten));
     }
 
     @Override
@@ -392,7 +401,8 @@ public final class Controller implements QuorumListener {
         }
     }
 
-    /// One who cannot take his answer must not keep the others from theirs.
+    /// Runs a response callback. A failing callback must not keep the other responses from being
+    /// sent.
     private static void tell(Runnable answer) {
         bugs.run("sending a controller response", answer);
     }
@@ -412,11 +422,14 @@ public final class Controller implements QuorumListener {
                             settings.supportedFeatures(),
                             history.isInTransaction()));
         } catch (NotLeaderException e) {
-            LOG.info("lost the leadership at once: {}", e.leader());
+            LOG.info(
+                    "Lost leadership while becoming the active controller; the quorum leader is"
+                            + " now {}",
+                    e.leader());
             standBy();
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            LOG.error("cannot become the active controller in epoch {}", epoch, e);
+            LOG.error("Failed to become the active controller in epoch {}; resigning", epoch, e);
             standBy();
             quorum.resign(epoch);
             return;
@@ -430,7 +443,7 @@ public final class Controller implements QuorumListener {
                 settings.leaderImbalanceCheckMs(),
                 settings::leaderImbalanceCheckMs,
                 own(controls.partitions::balance));
-        // The controller before may have let a broker in and been gone before it elected leaders.
+        // The previous controller may have unfenced a broker and failed before it elected leaders.
         tasks.add(0, settings::uncleanElectionCheckMs, own(controls.partitions::electMissing));
         tasks.add(
                 0,
@@ -438,8 +451,8 @@ public final class Controller implements QuorumListener {
                 own(view -> controls.tokens.removeExpired(view, clock.wallMs())));
     }
 
-    /// When to look at the sessions again: as soon as one can be over, and often enough to notice
-    /// that this process did not run.
+    /// Returns the delay until the next session check: as soon as a session can expire, and often
+    /// enough to detect a pause of this process.
     private long sessionCheckMs() {
         return Math.clamp(
                 sessions.untilNextEndMs(newest(), clock.monotonicMs()),
@@ -447,8 +460,8 @@ public final class Controller implements QuorumListener {
                 Math.max(1, settings.sessionTimeoutMs() / 8));
     }
 
-    /// How soon the others are to see again that the log moves. With no one else to see it, only
-    /// whether somebody has come is looked at, so that an idle node sleeps.
+    /// Returns the interval of the no-op task. Without other nodes, the task only checks whether
+    /// one has joined, and runs less often so that an idle node can sleep.
     private long noOpIntervalMs() {
         long intervalMs = settings.maxIdleIntervalMs();
         return hasObservers(newest()) ? intervalMs : LOOK_FOR_OBSERVERS * intervalMs;
@@ -459,14 +472,15 @@ public final class Controller implements QuorumListener {
                 || image.brokers().keySet().stream().anyMatch(id -> id != settings.nodeId());
     }
 
-    /// Lets the others see that the log moves, if there are any.
+    /// Appends a `NoOpRecord` so that other nodes see the log advance, if there are any.
     private Decision<Boolean> noOp(ClusterView view) {
         return hasObservers(view.image())
                 ? Decision.of(List.of(VersionedRecord.of(new NoOpRecord(), 0)), false)
                 : Decision.answer(false);
     }
 
-    /// A task of the controller's own, whose decision says whether more is left to do.
+    /// Wraps a decision as a periodic task. The decision's response indicates whether more work
+    /// remains.
     private Supplier<OwnTasks.Outcome> own(Function<ClusterView, Decision<Boolean>> decide) {
         return () -> {
             var outcome = new OwnTasks.Outcome[] {OwnTasks.Outcome.DONE};

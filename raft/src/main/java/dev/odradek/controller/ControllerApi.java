@@ -6,20 +6,20 @@ import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 
-/// One thing that can be asked of the active controller: a row of [ControllerApis].
+/// An API of the active controller: one entry of [ControllerApis].
 ///
 /// @param <Q> the request
 /// @param <R> the response
 public final class ControllerApi<Q extends Message, R extends Message> {
-    /// Whose requests these are.
+    /// The senders of an API's requests.
     public enum Callers {
-        /// Those of clients, who may ask any node: a broker passes them on.
+        /// Clients, which may send the request to any node; a broker forwards it.
         CLIENTS,
-        /// Those of brokers and controllers, who ask the active controller themselves.
+        /// Brokers and controllers, which send the request directly to the active controller.
         NODES
     }
 
-    /// Decides on a request.
+    /// Computes the decision for a request.
     interface Operation<Q, R> {
         Decision<R> decide(
                 Controls controls, ClusterView view, ControllerContext context, Q request);

@@ -17,8 +17,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The table of all that can be asked of the active controller: whose requests these are, and who
-/// decides. What a node serves and what a broker passes on is derived from it.
+/// The table of the active controller's APIs, with the callers and the handler of each. The APIs
+/// that a node serves and that a broker forwards are derived from it.
 public final class ControllerApis {
     private static final Map<ApiKey, ControllerApi<?, ?>> BY_KEY = new EnumMap<>(ApiKey.class);
 
@@ -93,13 +93,14 @@ public final class ControllerApis {
         BY_KEY.put(api.key(), new ControllerApi<>(api, callers, operation));
     }
 
-    /// Every row.
+    /// Returns all entries.
     public static Collection<ControllerApi<?, ?>> all() {
         return Collections.unmodifiableCollection(BY_KEY.values());
     }
 
-    /// The row of an API; null when the controller does not decide on it.
-    @SuppressWarnings("unchecked") // row() keeps both types together
+    /// Returns the entry of an API, or null if the controller does not handle it.
+    @SuppressWarnings(
+            "unchecked") // Each entry is stored under the key of its own API, so the types match.
     static <Q extends Message, R extends Message> @Nullable ControllerApi<Q, R> of(Api<Q, R> api) {
         return (ControllerApi<Q, R>) BY_KEY.get(api.key());
     }

@@ -4,7 +4,7 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.measure.TaskTimes;
 import dev.odradek.base.time.Clock;
 
-/// What a controller measures of itself; read by any thread.
+/// The metrics of a controller. Any thread may read them.
 public final class ControllerMeters {
     private final TaskTimes requests;
     private final Meter refused;
@@ -18,22 +18,22 @@ public final class ControllerMeters {
         leaders = new Meter("leaders", clock);
     }
 
-    /// How long requests waited for the controller's queue, and how long it took to decide on them.
+    /// Returns the queue times and processing times of requests.
     public TaskTimes requests() {
         return requests;
     }
 
-    /// How many were refused, since too much was waiting.
+    /// Returns the number of requests that were rejected because the queue was full.
     public long refused() {
         return refused.count();
     }
 
-    /// Of these, how many were brokers' heartbeats.
+    /// Returns how many of the rejected requests were broker heartbeats.
     public long refusedHeartbeats() {
         return refusedHeartbeats.count();
     }
 
-    /// How often a new active controller was seen, on whatever node.
+    /// Returns how many times a new active controller was observed, on any node.
     public long leaders() {
         return leaders.count();
     }

@@ -20,7 +20,7 @@ import dev.odradek.controller.topic.TopicDeletion;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/// Those who decide for one controller, each on one concern.
+/// The request handlers of one controller, one per subject.
 final class Controls {
     final RegistrationControl registrations;
     final BrokerControl brokers;
@@ -39,8 +39,8 @@ final class Controls {
     final LongSupplier nowMs;
     final LongSupplier wallMs;
 
-    /// @param nowMs monotonic
-    /// @param wallMs since the epoch
+    /// @param nowMs the monotonic time
+    /// @param wallMs the time since the epoch
     Controls(
             ControllerSettings settings,
             Quorum quorum,

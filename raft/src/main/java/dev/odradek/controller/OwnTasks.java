@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// What the active controller does by itself, again and again until it stands by.
+/// The tasks that the active controller runs periodically until it loses leadership.
 @OwnedBy("the controller's queue")
 final class OwnTasks {
     private static final long FAILED_FIRST_MS = 100;
     private static final long FAILED_LAST_MS = 10_000;
 
-    /// What came of one run.
+    /// The result of one run.
     enum Outcome {
         DONE,
 
-        /// There is more to do: the task runs again at once.
+        /// More work remains, so the task runs again immediately.
         MORE,
 
-        /// The next run waits, longer each time, and no less than after a good one.
+        /// The next run is delayed by an exponential backoff, and by at least the normal interval.
         FAILED
     }
 
@@ -33,9 +33,9 @@ final class OwnTasks {
         this.queue = queue;
     }
 
-    /// Runs `task` after `firstMs`, then ever again.
+    /// Runs `task` after `firstMs`, and then periodically.
     ///
-    /// @param intervalMs asked for each time; not above 0 at the beginning for never
+    /// @param intervalMs queried before each run; an initial value of 0 or less disables the task
     void add(long firstMs, LongSupplier intervalMs, Supplier<Outcome> task) {
         if (intervalMs.getAsLong() > 0) {
             var recurring = new Recurring(intervalMs, task);
@@ -44,7 +44,7 @@ final class OwnTasks {
         }
     }
 
-    /// Ends all of them; a task may do so itself.
+    /// Stops all tasks. May be called from one of the tasks.
     void stop() {
         for (var recurring : running) {
             recurring.isStopped = true;

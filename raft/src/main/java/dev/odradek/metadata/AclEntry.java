@@ -3,14 +3,14 @@ package dev.odradek.metadata;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.metadata.AccessControlEntryRecord;
 
-/// One entry of the access control list, in Kafka's numbers.
+/// An ACL, with Kafka's numeric codes.
 ///
-/// @param resourceType of [ResourceType]
-/// @param patternType of [PatternType]
-/// @param principal as in `User:alice`; `User:*` is everybody
-/// @param host address, or [#WILDCARD]
-/// @param operation of [AclOperation]
-/// @param permissionType of [PermissionType]
+/// @param resourceType a [ResourceType] code
+/// @param patternType a [PatternType] code
+/// @param principal a principal such as `User:alice`; `User:*` matches all principals
+/// @param host an address, or [#WILDCARD]
+/// @param operation an [AclOperation] code
+/// @param permissionType a [PermissionType] code
 public record AclEntry(
         byte resourceType,
         String resourceName,
@@ -20,15 +20,14 @@ public record AclEntry(
         byte operation,
         byte permissionType) {
 
-    /// Stands for every resource as a literal name, and for every host.
+    /// Matches every resource when used as a literal name, and every host.
     public static final String WILDCARD = "*";
 
-    /// Which resources a name stands for. The place of each is its number. Source: Kafka
-    /// PatternType.
+    /// How a resource name is matched. The ordinal is the protocol code. Source: Kafka PatternType.
     public enum PatternType {
         UNKNOWN,
         ANY,
-        /// In filters: whatever applies to a resource of that name.
+        /// In filters only: matches all ACLs that apply to a resource with the given name.
         MATCH,
         LITERAL,
         PREFIXED;
@@ -44,7 +43,8 @@ public record AclEntry(
         }
     }
 
-    /// The place of each is its number. Source: Kafka AclPermissionType.
+    /// Whether an ACL allows or denies. The ordinal is the protocol code. Source: Kafka
+    /// AclPermissionType.
     public enum PermissionType {
         UNKNOWN,
         ANY,

@@ -1,7 +1,7 @@
 package dev.odradek.metadata;
 
-/// What somebody may do to a resource, or may not. The place of each is its number in records,
-/// requests and sets of authorized operations. Source: Kafka AclOperation.
+/// An operation that an ACL allows or denies. The ordinal is the code in records, requests and sets
+/// of authorized operations. Source: Kafka AclOperation.
 public enum AclOperation {
     UNKNOWN,
     ANY,
@@ -26,7 +26,7 @@ public enum AclOperation {
         return (byte) ordinal();
     }
 
-    /// The operation with that number; UNKNOWN for one of a later release.
+    /// Returns the operation with that code, or UNKNOWN for a code from a later release.
     public static AclOperation of(int code) {
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : UNKNOWN;
     }

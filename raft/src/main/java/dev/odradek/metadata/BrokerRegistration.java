@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A broker as the cluster knows it. Source: Kafka 4.3.1 BrokerRegistration.
+/// The registration of a broker. Source: Kafka 4.3.1 BrokerRegistration.
 ///
-/// @param epoch the offset of its registration in the metadata log
-/// @param incarnationId made anew at each start of the process
-/// @param endpoints by listener name, in the order of the registration
-/// @param rack null when it has none
-/// @param directories the ids of its online log directories, sorted; empty when it told none
-/// @param cordonedDirectories null until it has told
+/// @param epoch the offset of the registration in the metadata log
+/// @param incarnationId generated at each start of the process
+/// @param endpoints the endpoints by listener name, in registration order
+/// @param rack null if the broker has no rack
+/// @param directories the sorted IDs of the online log directories; empty if the broker reported
+///   none
+/// @param cordonedDirectories null until the broker has reported them
 public record BrokerRegistration(
         int id,
         long epoch,
@@ -38,12 +39,12 @@ public record BrokerRegistration(
         cordonedDirectories = cordonedDirectories == null ? null : List.copyOf(cordonedDirectories);
     }
 
-    /// Where `listener` is reached, or empty when the broker has no such listener.
+    /// Returns the endpoint of `listener`, or empty if the broker has no such listener.
     public Optional<Endpoint> endpoint(String listener) {
         return Optional.ofNullable(endpoints.get(listener));
     }
 
-    /// Neither fenced nor leaving: it may lead.
+    /// Whether the broker may lead partitions, being neither fenced nor in controlled shutdown.
     public boolean isActive() {
         return !fenced && !inControlledShutdown;
     }
@@ -58,7 +59,7 @@ public record BrokerRegistration(
         return DirectoryId.isOnline(directory, directories);
     }
 
-    /// Whether new replicas may be put on it.
+    /// Whether new replicas may be placed on the broker.
     public boolean hasUncordonedDirectory() {
         if (directories.isEmpty() || cordonedDirectories == null) {
             return true;
@@ -91,7 +92,7 @@ public record BrokerRegistration(
                 record.cordonedLogDirs());
     }
 
-    /// @param fencing null to leave it, as is each of the others
+    /// Returns a copy with the given changes. A null argument keeps the current value.
     BrokerRegistration with(
             @Nullable Boolean fencing,
             @Nullable Boolean controlledShutdown,
@@ -111,7 +112,8 @@ public record BrokerRegistration(
                 newCordoned == null ? cordonedDirectories : newCordoned);
     }
 
-    /// The registration as `version` writes it; what that version cannot hold is left out.
+    /// Returns the registration record for `version`, without the fields that the version does not
+    /// support.
     RegisterBrokerRecord toRecord(MetadataVersion version) {
         var record =
                 new RegisterBrokerRecord()

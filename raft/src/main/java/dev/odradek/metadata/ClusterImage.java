@@ -9,17 +9,19 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// Everything that the metadata log says, up to one offset. A new image shares all that did not
-/// change with the one before it, so images are cheap to make and to keep.
+/// The cluster metadata as of one offset of the metadata log. A new image shares all unchanged
+/// parts with its predecessor, so images are cheap to create and to retain.
 ///
-/// @param provenance the last record contained
-/// @param brokers by id
-/// @param controllers by id
-/// @param clientQuotas by entity, then by quota name
-/// @param nextProducerId the first producer id not handed out in a block; -1 before the first block
-/// @param acls by entry id
-/// @param tokens delegation tokens by id
-/// @param zkMigrationState what a migration from ZooKeeper in an earlier release left; -1 for none
+/// @param provenance the last record that the image includes
+/// @param brokers the broker registrations by ID
+/// @param controllers the controller registrations by ID
+/// @param clientQuotas the quotas by entity, then by quota name
+/// @param nextProducerId the first producer ID that has not been allocated in a block; -1 before
+///   the first block
+/// @param acls the ACLs by ID
+/// @param tokens the delegation tokens by ID
+/// @param zkMigrationState the state left by a ZooKeeper migration under an earlier release; -1 for
+///   none
 public record ClusterImage(
         Provenance provenance,
         FeaturesImage features,
@@ -34,7 +36,7 @@ public record ClusterImage(
         PSortedMap<String, DelegationToken> tokens,
         byte zkMigrationState) {
 
-    /// What is known before the first record.
+    /// The image before the first record.
     public static final ClusterImage EMPTY =
             new ClusterImage(
                     Provenance.NONE,
@@ -50,7 +52,8 @@ public record ClusterImage(
                     TreePMap.empty(),
                     (byte) -1);
 
-    /// Records in one batch of a snapshot, at most. Source: Kafka 4.3.1 RaftSnapshotWriter.
+    /// The maximum number of records in one batch of a snapshot. Source: Kafka 4.3.1
+    /// RaftSnapshotWriter.
     public static final int SNAPSHOT_BATCH_RECORDS = 1024;
 
     /// The registration of a broker, or null.
@@ -58,7 +61,7 @@ public record ClusterImage(
         return brokers.get(id);
     }
 
-    /// The same facts, said to come from elsewhere.
+    /// Returns the same metadata with a different provenance.
     public ClusterImage withProvenance(Provenance newProvenance) {
         return new ClusterImage(
                 newProvenance,
@@ -75,13 +78,13 @@ public record ClusterImage(
                 zkMigrationState);
     }
 
-    /// The records that make this image out of nothing, at the finalized metadata version, which
-    /// comes first.
+    /// Returns the records that rebuild this image from an empty one. They use the finalized
+    /// metadata version, whose record comes first.
     public Stream<VersionedRecord> records() {
         return ImageRecords.of(this);
     }
 
-    /// [#records()] in batches of a snapshot, made as they are asked for.
+    /// Returns [#records()] in snapshot batches, which are built lazily.
     public Iterable<List<VersionedRecord>> snapshotBatches() {
         return () -> {
             Iterator<VersionedRecord> all = records().iterator();
@@ -103,7 +106,7 @@ public record ClusterImage(
         };
     }
 
-    /// Whether both say the same, wherever they come from.
+    /// Whether both images have the same content, ignoring their provenance.
     public boolean sameFacts(ClusterImage other) {
         return withProvenance(Provenance.NONE).equals(other.withProvenance(Provenance.NONE));
     }

@@ -1,13 +1,14 @@
 package dev.odradek.metadata;
 
-/// What a set of dynamic configs belongs to.
+/// A resource that has dynamic configs.
 ///
-/// @param name the topic, broker id, subscription or group; empty for the default of all brokers
+/// @param name the topic, broker ID, subscription or group; empty for the cluster-wide broker
+///   defaults
 public record ConfigResource(Type type, String name) implements Comparable<ConfigResource> {
-    /// The defaults of all brokers.
+    /// The cluster-wide broker defaults.
     public static final ConfigResource ALL_BROKERS = new ConfigResource(Type.BROKER, "");
 
-    /// Kinds of resources, by Kafka's numbers.
+    /// The resource types, with Kafka's codes.
     public enum Type {
         UNKNOWN(0),
         TOPIC(2),
@@ -26,7 +27,7 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
             return code;
         }
 
-        /// The type of that number; UNKNOWN when there is none.
+        /// Returns the type with that code, or UNKNOWN.
         public static Type of(byte code) {
             for (var type : values()) {
                 if (type.code == code) {
@@ -49,8 +50,8 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
         return new ConfigResource(Type.GROUP, id);
     }
 
-    // Written out, as the record's own would be linked at run time, which every start would wait
-    // for.
+    // Written by hand, because the generated method is linked at run time, which would delay every
+    // startup.
     @Override
     public int hashCode() {
         return 31 * type.code + name.hashCode();

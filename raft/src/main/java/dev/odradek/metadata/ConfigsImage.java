@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// All dynamic configs; a resource without any is not in the map.
+/// All dynamic configs. A resource without configs has no entry.
 public record ConfigsImage(PSortedMap<ConfigResource, PSortedMap<String, String>> byResource) {
     public static final ConfigsImage EMPTY = new ConfigsImage(TreePMap.empty());
 
-    /// The configs set on `resource` itself, without defaults; empty when there are none.
+    /// Returns the configs set on `resource` itself, without defaults. The map may be empty.
     public Map<String, String> of(ConfigResource resource) {
         return byResource.getOrDefault(resource, TreePMap.empty());
     }
 
-    /// One value set on `resource` itself, or null.
+    /// Returns a value set on `resource` itself, or null.
     public @Nullable String value(ConfigResource resource, String key) {
         return of(resource).get(key);
     }

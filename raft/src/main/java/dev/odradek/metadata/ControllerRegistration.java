@@ -7,10 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// A controller as the cluster knows it (KIP-919). Source: Kafka 4.3.1 ControllerRegistration.
+/// The registration of a controller (KIP-919). Source: Kafka 4.3.1 ControllerRegistration.
 ///
-/// @param incarnationId made anew at each start of the process
-/// @param endpoints by listener name, in the order of the registration
+/// @param incarnationId generated at each start of the process
+/// @param endpoints the endpoints by listener name, in registration order
 public record ControllerRegistration(
         int id,
         Uuid incarnationId,
@@ -23,7 +23,7 @@ public record ControllerRegistration(
         supportedFeatures = Collections.unmodifiableMap(new LinkedHashMap<>(supportedFeatures));
     }
 
-    /// Where `listener` is reached, or empty when the controller has no such listener.
+    /// Returns the endpoint of `listener`, or empty if the controller has no such listener.
     public Optional<Endpoint> endpoint(String listener) {
         return Optional.ofNullable(endpoints.get(listener));
     }

@@ -5,14 +5,14 @@ import dev.odradek.wire.metadata.DelegationTokenRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A delegation token, times in ms since the epoch; its own secret is derived from the id by the
-/// [TokenSecret], and never kept.
+/// A delegation token, with times in milliseconds since the epoch. Its HMAC is derived from the ID
+/// by the [TokenSecret] and is never stored.
 ///
-/// @param owner as whom it logs in, as in `User:alice`
-/// @param requester who had it made
-/// @param renewers who may renew it besides its owner
-/// @param maxTimestampMs until when it can be renewed
-/// @param expirationTimestampMs until when it is valid
+/// @param owner the principal that the token authenticates as, such as `User:alice`
+/// @param requester the principal that requested the token
+/// @param renewers the principals other than the owner that may renew the token
+/// @param maxTimestampMs the latest time to which the token can be renewed
+/// @param expirationTimestampMs the time at which the token expires
 public record DelegationToken(
         String tokenId,
         String owner,
@@ -26,23 +26,23 @@ public record DelegationToken(
         renewers = List.copyOf(renewers);
     }
 
-    /// Whether it can no longer be used, nor renewed.
+    /// Whether the token can no longer be used or renewed.
     public boolean isExpired(long nowMs) {
         return maxTimestampMs < nowMs || expirationTimestampMs < nowMs;
     }
 
-    /// Whether somebody may renew it, and end it.
+    /// Whether the principal may renew or expire the token.
     public boolean isRenewedBy(Principal principal) {
         String name = principal.toString();
         return owner.equals(name) || renewers.contains(name);
     }
 
-    /// Whether somebody may see it without any other right.
+    /// Whether the principal may describe the token without any other permission.
     public boolean concerns(Principal principal) {
         return isRenewedBy(principal) || requester.equals(principal.toString());
     }
 
-    /// The same token, valid until another moment.
+    /// Returns the same token with a different expiration time.
     public DelegationToken until(long timestampMs) {
         return new DelegationToken(
                 tokenId, owner, requester, renewers, issueTimestampMs, maxTimestampMs, timestampMs);
@@ -59,7 +59,7 @@ public record DelegationToken(
                 record.expirationTimestamp());
     }
 
-    /// As the metadata log has it.
+    /// Returns the token's metadata record.
     public DelegationTokenRecord toRecord() {
         return new DelegationTokenRecord()
                 .tokenId(tokenId)

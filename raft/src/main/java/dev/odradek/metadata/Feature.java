@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The features beside `metadata.version` that a cluster of Apache Kafka 4.3.1 can finalize, with
-/// their levels, the metadata version whose fresh clusters get each level, and what each level
-/// depends on. Source: Kafka 4.3.1 Feature and the classes that implement FeatureVersion.
+/// The features other than `metadata.version` that an Apache Kafka 4.3.1 cluster can finalize. Each
+/// level has its dependencies, and the metadata version from which it is the default for new
+/// clusters. Source: Kafka 4.3.1 Feature and the classes that implement FeatureVersion.
 public enum Feature {
     KRAFT_VERSION(
             "kraft.version",
@@ -43,9 +43,9 @@ public enum Feature {
 
     /// One level of a feature.
     ///
-    /// @param level 0 or more, 0 means off
-    /// @param bootstrapVersion fresh clusters from this metadata version on get the level
-    /// @param dependencies feature name to the lowest level that it must have
+    /// @param level 0 or more; 0 means disabled
+    /// @param bootstrapVersion the metadata version from which new clusters get this level
+    /// @param dependencies the minimum required level of other features, by feature name
     public record Level(
             short level, MetadataVersion bootstrapVersion, Map<String, Short> dependencies) {
         public Level {
@@ -65,12 +65,12 @@ public enum Feature {
         this.levels = List.of(levels);
     }
 
-    /// As in `group.version`.
+    /// Returns the name, such as `group.version`.
     public String featureName() {
         return featureName;
     }
 
-    /// All levels from 0 up; every one of them is stable in this release.
+    /// Returns all levels, starting at 0. All are production-ready in this release.
     public List<Level> levels() {
         return levels;
     }
@@ -79,14 +79,14 @@ public enum Feature {
         return levels.getLast().level();
     }
 
-    /// The level, or empty when the feature has none of that number.
+    /// Returns the level with that number, or empty if it does not exist.
     public Optional<Level> level(int level) {
         return level < 0 || level >= levels.size()
                 ? Optional.empty()
                 : Optional.of(levels.get(level));
     }
 
-    /// What a fresh cluster formatted at `version` gets.
+    /// Returns the level of a new cluster that is formatted at `version`.
     public short defaultLevel(MetadataVersion version) {
         short found = levels.getFirst().level();
         for (var level : levels) {
@@ -97,12 +97,12 @@ public enum Feature {
         return found;
     }
 
-    /// The feature of that name, or empty; `metadata.version` is none.
+    /// Returns the feature with that name, or empty for an unknown name and for `metadata.version`.
     public static Optional<Feature> named(String name) {
         return Arrays.stream(values()).filter(f -> f.featureName.equals(name)).findFirst();
     }
 
-    /// What a node of this release supports, `metadata.version` first.
+    /// Returns the ranges that a node of this release supports, with `metadata.version` first.
     ///
     /// @param unstableAllowed `unstable.feature.versions.enable`
     public static Map<String, VersionRange> supported(boolean unstableAllowed) {
@@ -146,10 +146,10 @@ public enum Feature {
         return levels;
     }
 
-    /// Why `level` of this feature cannot stand beside `others`, in Kafka's words; empty when it
-    /// can. Source: Kafka 4.3.1 Feature.validateVersion.
+    /// Returns Kafka's error message if `others` do not meet the dependencies of `level`, otherwise
+    /// empty. Source: Kafka 4.3.1 Feature.validateVersion.
     ///
-    /// @param others all features that are, or are to be, finalized, `metadata.version` included
+    /// @param others all finalized or proposed feature levels, including `metadata.version`
     public Optional<String> unmetDependency(int level, Map<String, Short> others) {
         Short metadataLevel = others.get(MetadataVersion.FEATURE_NAME);
         if (level >= 1

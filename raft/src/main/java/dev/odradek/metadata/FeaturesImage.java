@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// The finalized features. `kraft.version` is not among them: the quorum keeps it.
+/// The finalized features, except `kraft.version`, which the quorum stores.
 ///
 /// @param version the finalized `metadata.version`; null in a log that has not been bootstrapped
-/// @param levels the other features by name, none with level 0
+/// @param levels the other features by name, excluding those at level 0
 public record FeaturesImage(@Nullable MetadataVersion version, PSortedMap<String, Short> levels) {
     public static final FeaturesImage EMPTY = new FeaturesImage(null, TreePMap.empty());
 
@@ -19,12 +19,13 @@ public record FeaturesImage(@Nullable MetadataVersion version, PSortedMap<String
         return Optional.ofNullable(version);
     }
 
-    /// The version that records are written at: the finalized one, or the lowest.
+    /// Returns the version at which records are written: the finalized version, or else the
+    /// minimum.
     public MetadataVersion metadataVersionOrMinimum() {
         return version == null ? MetadataVersion.MINIMUM : version;
     }
 
-    /// The finalized level of a feature, 0 when it is not finalized.
+    /// Returns the finalized level of a feature, or 0 if it is not finalized.
     public short level(Feature feature) {
         return levels.getOrDefault(feature.featureName(), (short) 0);
     }
@@ -33,7 +34,7 @@ public record FeaturesImage(@Nullable MetadataVersion version, PSortedMap<String
         return level(Feature.ELIGIBLE_LEADER_REPLICAS_VERSION) >= 1;
     }
 
-    /// All finalized levels, `metadata.version` included when there is one.
+    /// Returns all finalized levels, including `metadata.version` if it is set.
     public Map<String, Short> finalizedLevels() {
         var all = new LinkedHashMap<String, Short>();
         if (version != null) {

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// What a run of metadata records makes of an image: replay the records, then take the new image
-/// and ask what changed. The records that begin and end a metadata transaction are not for it: see
-/// [ImageLoader]. Source: Kafka 4.3.1 MetadataDelta.
+/// The changes that a sequence of metadata records makes to an image. Replay the records, then
+/// build the new image and query the changes. Transaction markers are not accepted; [ImageLoader]
+/// handles them. Source: Kafka 4.3.1 MetadataDelta.
 public final class ImageDelta {
     private final ClusterImage before;
     private final TrackedMap<String, Short> features;
@@ -52,7 +52,7 @@ public final class ImageDelta {
     private long nextProducerId;
     private byte zkMigrationState;
 
-    /// A delta to which records of the log that follow `image` are replayed.
+    /// Creates a delta for the log records that follow `image`.
     public ImageDelta(ClusterImage image) {
         this(image, image);
     }
@@ -73,20 +73,20 @@ public final class ImageDelta {
         zkMigrationState = start.zkMigrationState();
     }
 
-    /// A delta to which the records of a whole snapshot are replayed: what they do not mention is
-    /// gone.
+    /// Creates a delta for the records of a complete snapshot. Anything that the snapshot does not
+    /// contain is deleted.
     public static ImageDelta ofSnapshot(ClusterImage before) {
         return new ImageDelta(before, ClusterImage.EMPTY);
     }
 
-    /// What lies between two images.
+    /// Returns the difference between two images.
     public static ImageDelta between(ClusterImage before, ClusterImage now) {
         var delta = ofSnapshot(before);
         now.records().forEach(delta::replay);
         return delta;
     }
 
-    /// The image that the delta began with.
+    /// Returns the image on which the delta is based.
     public ClusterImage before() {
         return before;
     }
@@ -95,23 +95,24 @@ public final class ImageDelta {
         return topics;
     }
 
-    /// Brokers whose registration changed; empty when one is unregistered.
+    /// Returns the changed broker registrations. An empty value means that the broker was
+    /// unregistered.
     public Map<Integer, Optional<BrokerRegistration>> brokers() {
         return brokers.changes();
     }
 
-    /// Controllers whose registration changed.
+    /// Returns the changed controller registrations.
     public Map<Integer, Optional<ControllerRegistration>> controllers() {
         return controllers.changes();
     }
 
-    /// Resources whose configs changed, with all configs that they have now; empty when they have
-    /// none left.
+    /// Returns the resources whose configs changed, each with all its current configs. An empty
+    /// value means that no configs remain.
     public Map<ConfigResource, Optional<PSortedMap<String, String>>> configs() {
         return configs.changes();
     }
 
-    /// Entities whose quotas changed, with all that they have now.
+    /// Returns the entities whose quotas changed, each with all its current quotas.
     public Map<QuotaEntity, Optional<PSortedMap<String, Double>>> clientQuotas() {
         return clientQuotas.changes();
     }
@@ -130,7 +131,7 @@ public final class ImageDelta {
 
     /// Applies one record.
     ///
-    /// @throws MetadataReplayException when it contradicts what came before it
+    /// @throws MetadataReplayException if the record is inconsistent with the earlier records
     public void replay(VersionedRecord record) {
         replay(record.message());
     }
@@ -163,7 +164,8 @@ public final class ImageDelta {
             case AccessControlEntryRecord r -> acls.put(r.id(), AclEntry.of(r));
             case RemoveAccessControlEntryRecord r -> {
                 if (acls.get(r.id()) == null) {
-                    throw new MetadataReplayException("no access control entry has id " + r.id());
+                    throw new MetadataReplayException(
+                            "Cannot remove unknown ACL with ID " + r.id());
                 }
                 acls.remove(r.id());
             }
@@ -177,11 +179,13 @@ public final class ImageDelta {
             case NoOpRecord _ -> {}
             default ->
                     throw new MetadataReplayException(
-                            "a " + record.getClass().getSimpleName() + " cannot stand here");
+                            "Unexpected metadata record of type "
+                                    + record.getClass().getSimpleName());
         }
     }
 
-    /// In a BrokerRegistrationChangeRecord 1 turns a flag on, -1 off, 0 leaves it.
+    /// Decodes a flag of a BrokerRegistrationChangeRecord: 1 sets it, -1 clears it, and 0 leaves it
+    /// unchanged.
     private static @Nullable Boolean flag(byte code, String field) {
         return switch (code) {
             case 1 -> Boolean.TRUE;
@@ -189,7 +193,10 @@ public final class ImageDelta {
             case 0 -> null;
             default ->
                     throw new MetadataReplayException(
-                            "a broker registration change says " + field + "=" + code);
+                            "Invalid value in BrokerRegistrationChangeRecord: "
+                                    + field
+                                    + "="
+                                    + code);
         };
     }
 
@@ -203,13 +210,13 @@ public final class ImageDelta {
         BrokerRegistration broker = brokers.get(brokerId);
         if (broker == null || broker.epoch() != epoch) {
             throw new MetadataReplayException(
-                    "a record changes broker "
+                    "Cannot change the registration of broker "
                             + brokerId
                             + " at epoch "
                             + epoch
                             + (broker == null
-                                    ? ", which is not registered"
-                                    : ", which is at epoch " + broker.epoch()));
+                                    ? ": the broker is not registered"
+                                    : ": the broker is at epoch " + broker.epoch()));
         }
         brokers.put(brokerId, broker.with(fenced, inControlledShutdown, directories, cordoned));
     }
@@ -257,15 +264,15 @@ public final class ImageDelta {
                     MetadataVersion.ofLevel(record.featureLevel())
                             .orElseThrow(() ->
                                     new MetadataReplayException(
-                                            "metadata.version "
+                                            "Unsupported metadata.version "
                                                     + record.featureLevel()
-                                                    + " cannot be read: this release knows "
+                                                    + ": this release supports "
                                                     + MetadataVersion.MINIMUM.level()
                                                     + " to "
                                                     + MetadataVersion.LATEST_TESTING.level()));
         } else if (record.name().equals(Feature.KRAFT_VERSION.featureName())) {
-            // KAFKA-18979: some releases wrote it here by mistake; control records of the quorum
-            // hold the true one.
+            // KAFKA-18979: some releases wrote `kraft.version` here by mistake. The quorum's
+            // control records hold the actual value.
             return;
         } else if (record.featureLevel() == 0) {
             features.remove(record.name());
@@ -274,13 +281,13 @@ public final class ImageDelta {
         }
     }
 
-    /// What a partition becomes by one PartitionChangeRecord.
+    /// Returns the partition with a PartitionChangeRecord applied.
     public static PartitionRegistration changed(
             PartitionRegistration partition, PartitionChangeRecord change) {
         return partition.merge(change);
     }
 
-    /// The image after the records replayed so far.
+    /// Returns the image that includes the records replayed so far.
     public ClusterImage apply(Provenance provenance) {
         return new ClusterImage(
                 provenance,

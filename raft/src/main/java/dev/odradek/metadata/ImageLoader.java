@@ -9,15 +9,15 @@ import dev.odradek.wire.metadata.EndTransactionRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the metadata log: takes its batches and snapshots in order, and gives out one image
-/// after the other. What stands between the begin and the end of a metadata transaction (KIP-868)
-/// becomes visible at once with its end, or never. Source: Kafka 4.3.1 MetadataBatchLoader.
+/// Replays the batches and snapshots of the metadata log in order, and publishes the resulting
+/// images. The records of a metadata transaction (KIP-868) become visible atomically when it ends,
+/// and never if it is aborted. Source: Kafka 4.3.1 MetadataBatchLoader.
 @OwnedBy("the queue that feeds it")
 public final class ImageLoader {
-    /// Told of each new image; never of one that is half of a transaction.
+    /// Receives each new image. An image never contains part of a transaction.
     public interface Listener {
-        /// @param delta what changed since the image before
-        /// @param image what holds now
+        /// @param delta the changes since the previous image
+        /// @param image the new image
         void onImage(ImageDelta delta, ClusterImage image);
     }
 
@@ -36,19 +36,19 @@ public final class ImageLoader {
         return image;
     }
 
-    /// The offset of the record that began the running transaction, or -1 when none runs.
+    /// Returns the offset of the record that began the open transaction, or -1 if no transaction is
+    /// open.
     public long transactionStartOffset() {
         return transactionStartOffset;
     }
 
-    /// Keeps the listener waiting while the log's past is replayed: [#release()] tells it all at
-    /// once.
+    /// Suspends notifications while the existing log is replayed, until [#release()].
     public void hold() {
         held = image;
     }
 
-    /// Ends [#hold()]: the listener is told of all that changed meanwhile as one delta. Does
-    /// nothing when it is not waiting.
+    /// Ends [#hold()], and notifies the listener of all changes since then as one delta. Does
+    /// nothing if notifications are not suspended.
     public void release() {
         if (held != null) {
             var delta = ImageDelta.between(held, image);
@@ -61,8 +61,8 @@ public final class ImageLoader {
         return held != null;
     }
 
-    /// Goes back to an earlier image: what was replayed since is forgotten, an open transaction
-    /// included. The listener is not told.
+    /// Reverts to an earlier image and discards everything replayed since, including an open
+    /// transaction. The listener is not notified.
     public void reset(ClusterImage earlier) {
         image = earlier;
         transaction = null;
@@ -71,9 +71,9 @@ public final class ImageLoader {
 
     /// Applies one batch of the log.
     ///
-    /// @param baseOffset of the first record
-    /// @param lastOffset of the batch: greater than that of the last record when control records
-    ///   follow
+    /// @param baseOffset the offset of the first record
+    /// @param lastOffset the last offset of the batch; greater than that of the last record if
+    ///   control records follow
     public void replayBatch(
             long baseOffset,
             long lastOffset,
@@ -87,7 +87,9 @@ public final class ImageLoader {
                 case BeginTransactionRecord _ -> {
                     if (transaction != null) {
                         throw new MetadataReplayException(
-                                "a transaction begins at offset " + offset + " within another");
+                                "A metadata transaction begins at offset "
+                                        + offset
+                                        + " while another is still open");
                     }
                     if (offset > baseOffset) {
                         publish(delta, new Provenance(offset - 1, epoch, timestampMs));
@@ -102,7 +104,8 @@ public final class ImageLoader {
                     delta = new ImageDelta(image);
                 }
                 case AbortTransactionRecord _ -> {
-                    // Without one to abort, this loader was reset within it: nothing to take back.
+                    // If no transaction is open, this loader was reset during it and there is
+                    // nothing to undo.
                     delta = new ImageDelta(image);
                     transaction = null;
                     transactionStartOffset = -1;
@@ -119,11 +122,13 @@ public final class ImageLoader {
     private void requireTransaction(long offset) {
         if (transaction == null) {
             throw new MetadataReplayException(
-                    "a transaction ends at offset " + offset + " that never began");
+                    "A metadata transaction ends at offset "
+                            + offset
+                            + ", but no transaction is open");
         }
     }
 
-    /// Replaces all that is known by a snapshot, while its contents can be read.
+    /// Replaces the entire state with a snapshot, which must still be readable.
     public void replaySnapshot(SnapshotContents snapshot) {
         var delta = ImageDelta.ofSnapshot(image);
         for (var batch : snapshot) {
@@ -136,7 +141,7 @@ public final class ImageLoader {
                         id.offset() - 1, id.epoch(), snapshot.lastContainedLogTimestampMs()));
     }
 
-    /// Replaces all that is known by the records of a snapshot.
+    /// Replaces the entire state with the records of a snapshot.
     ///
     /// @param provenance the last record that the snapshot contains
     public void replaySnapshot(

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
 
-/// Writes an image down, in the order that Kafka's snapshots have: features first, since they say
-/// how to read what follows. Source: Kafka 4.3.1 MetadataImage.write.
+/// Converts an image into records, in the order of Kafka's snapshots. Features come first, because
+/// they determine how the other records are read. Source: Kafka 4.3.1 MetadataImage.write.
 final class ImageRecords {
     private final ClusterImage image;
     private final MetadataVersion version;

@@ -1,12 +1,11 @@
 package dev.odradek.metadata;
 
-/// Whether the leader of a partition was elected cleanly, or still recovers from an unclean
-/// election.
+/// Whether the leader of a partition is still recovering from an unclean election.
 public enum LeaderRecoveryState {
     RECOVERED(0),
     RECOVERING(1);
 
-    /// In a PartitionChangeRecord: leave it.
+    /// The code in a PartitionChangeRecord that leaves the state unchanged.
     static final byte NO_CHANGE = -1;
 
     private final byte code;
@@ -19,13 +18,13 @@ public enum LeaderRecoveryState {
         return code;
     }
 
-    /// @throws MetadataReplayException when no state has that code
+    /// @throws MetadataReplayException if the code is unknown
     public static LeaderRecoveryState of(byte code) {
         for (var state : values()) {
             if (state.code == code) {
                 return state;
             }
         }
-        throw new MetadataReplayException("leader recovery state " + code + " is unknown");
+        throw new MetadataReplayException("Unknown leader recovery state " + code);
     }
 }

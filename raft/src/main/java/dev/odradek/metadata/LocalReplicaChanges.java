@@ -7,20 +7,20 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// What a delta means for the replicas of one broker. Source: Kafka 4.3.1 LocalReplicaChanges.
+/// The effect of a delta on the replicas of one broker. Source: Kafka 4.3.1 LocalReplicaChanges.
 ///
-/// @param deleted partitions that it no longer has a replica of
-/// @param leaders those that it leads, where anything about them changed
-/// @param followers those that it follows, where anything about them changed
+/// @param deleted the partitions of which the broker no longer has a replica
+/// @param leaders the changed partitions that the broker leads
+/// @param followers the changed partitions that the broker follows
 public record LocalReplicaChanges(
         Set<TopicPartition> deleted,
         Map<TopicPartition, LocalReplica> leaders,
         Map<TopicPartition, LocalReplica> followers) {
 
-    /// One replica, as it is to be now.
+    /// The new state of a local replica.
     ///
-    /// @param isNew the broker had no replica of it before
-    /// @param leaderEpochChanged it is new, or its leader epoch went up
+    /// @param isNew whether the broker had no replica of the partition before
+    /// @param leaderEpochChanged whether the partition is new or its leader epoch increased
     public record LocalReplica(
             Uuid topicId,
             PartitionRegistration partition,

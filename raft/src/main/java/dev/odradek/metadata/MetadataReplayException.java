@@ -1,7 +1,7 @@
 package dev.odradek.metadata;
 
-/// A committed metadata record contradicts the image it is applied to, or asks for something that
-/// this release cannot read. The node that meets it must not serve that image.
+/// Thrown if a committed metadata record is inconsistent with the image that it is applied to, or
+/// is not supported by this release. The node must not serve the resulting image.
 public final class MetadataReplayException extends RuntimeException {
     public MetadataReplayException(String what) {
         super(what);

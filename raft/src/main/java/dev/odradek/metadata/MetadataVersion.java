@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The levels of the feature `metadata.version`, in order, and what each of them prescribes for the
-/// records that are written. Source: Kafka 4.3.1 MetadataVersion.
+/// The levels of the `metadata.version` feature, in order, and the record formats that each
+/// requires. Source: Kafka 4.3.1 MetadataVersion.
 public enum MetadataVersion {
     /// Controlled shutdown in broker registrations (KIP-841).
     V3_3_IV3(7, "3.3", "IV3", true),
@@ -31,7 +31,7 @@ public enum MetadataVersion {
     V3_7_IV2(17, "3.7", "IV2", true),
     /// Reserved.
     V3_7_IV3(18, "3.7", "IV3", false),
-    /// Leader discovery in produce and fetch answers (KIP-951).
+    /// Leader discovery in Produce and Fetch responses (KIP-951).
     V3_7_IV4(19, "3.7", "IV4", false),
     /// Kafka 3.8.
     V3_8_IV0(20, "3.8", "IV0", false),
@@ -64,7 +64,7 @@ public enum MetadataVersion {
     /// The lowest level that can be read and written.
     public static final MetadataVersion MINIMUM = V3_3_IV3;
 
-    /// The level of a fresh cluster, and the highest stable one.
+    /// The default level of a new cluster, and the highest stable level.
     public static final MetadataVersion LATEST_PRODUCTION = V4_3_IV0;
 
     /// The highest level known, stable or not.
@@ -87,17 +87,17 @@ public enum MetadataVersion {
         return level;
     }
 
-    /// As in `4.3-IV0`.
+    /// Returns the full name, such as `4.3-IV0`.
     public String release() {
         return release;
     }
 
-    /// As in `4.3`.
+    /// Returns the release, such as `4.3`.
     public String shortRelease() {
         return shortRelease;
     }
 
-    /// Whether this step brought new records or fields compared with the one before it.
+    /// Whether this version added records or fields to the previous one.
     public boolean recordsChanged() {
         return recordsChanged;
     }
@@ -115,7 +115,7 @@ public enum MetadataVersion {
         return isAtLeast(V3_5_IV2);
     }
 
-    /// Below it, a shrinking ISR bumps the leader epoch.
+    /// Whether an ISR shrink must bump the leader epoch, as it must before 3.6-IV0.
     public boolean isLeaderEpochBumpRequiredOnIsrShrink() {
         return !isAtLeast(V3_6_IV0);
     }
@@ -167,18 +167,18 @@ public enum MetadataVersion {
         return (short) (isDirectoryAssignmentSupported() ? 1 : 0);
     }
 
-    /// The version with that level, or empty when this release does not know it.
+    /// Returns the version with that level, or empty if this release does not know it.
     public static Optional<MetadataVersion> ofLevel(int level) {
         int index = level - MINIMUM.level;
         var all = values();
         return index < 0 || index >= all.length ? Optional.empty() : Optional.of(all[index]);
     }
 
-    /// Reads `4.3`, `4.3-IV0`, `4.3.1`, `4.3.x`: what follows the second dot is ignored, a release
-    /// without a step is its last stable one. Source: Kafka 4.3.1
-    /// MetadataVersion.fromVersionString.
+    /// Parses a version such as `4.3`, `4.3-IV0`, `4.3.1` or `4.3.x`. Text after the second dot is
+    /// ignored, and a release without an IV suffix means its last stable version. Source: Kafka
+    /// 4.3.1 MetadataVersion.fromVersionString.
     ///
-    /// @return empty when it names none, or one that is not stable and `unstableAllowed` is false
+    /// @return empty if the version is unknown, or if it is unstable and `unstableAllowed` is false
     public static Optional<MetadataVersion> parse(String text, boolean unstableAllowed) {
         var segments = text.split("\\.", -1);
         String key = segments.length <= 2 ? text : segments[0] + "." + segments[1];
@@ -200,7 +200,8 @@ public enum MetadataVersion {
                 .collect(Collectors.joining(", "));
     }
 
-    /// Whether records or fields differ between the two, so that going down could lose metadata.
+    /// Whether records or fields differ between the two versions, so that a downgrade could lose
+    /// metadata.
     public static boolean recordsDiffer(MetadataVersion a, MetadataVersion b) {
         var low = a.ordinal() < b.ordinal() ? a : b;
         var high = a.ordinal() < b.ordinal() ? b : a;

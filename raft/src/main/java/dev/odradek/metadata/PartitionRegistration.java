@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A partition as the cluster knows it. Source: Kafka 4.3.1 PartitionRegistration.
+/// The metadata of a partition. Source: Kafka 4.3.1 PartitionRegistration.
 ///
-/// @param replicas broker ids, the preferred leader first
-/// @param directories the log directory of each replica, in their order
+/// @param replicas the broker IDs, with the preferred leader first
+/// @param directories the log directory of each replica, in the same order
 /// @param isr the in-sync replicas
-/// @param removingReplicas those that a running reassignment takes away
-/// @param addingReplicas those that a running reassignment brings
-/// @param leader [#NO_LEADER] when there is none
-/// @param leaderEpoch goes up with each change of the leader
-/// @param partitionEpoch goes up with each change of anything here
-/// @param elr eligible leader replicas (KIP-966)
-/// @param lastKnownElr those that were in the ELR or ISR when they were lost
+/// @param removingReplicas the replicas that an ongoing reassignment removes
+/// @param addingReplicas the replicas that an ongoing reassignment adds
+/// @param leader the leader, or [#NO_LEADER]
+/// @param leaderEpoch incremented with each leader change
+/// @param partitionEpoch incremented with every change of the partition
+/// @param elr the eligible leader replicas (KIP-966)
+/// @param lastKnownElr the replicas that were in the ELR or ISR when they were lost
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -32,10 +32,10 @@ public record PartitionRegistration(
         List<Integer> elr,
         List<Integer> lastKnownElr) {
 
-    /// Stands for the absence of a leader.
+    /// The leader ID of a partition without a leader.
     public static final int NO_LEADER = -1;
 
-    /// In a PartitionChangeRecord: leave the leader and its epoch.
+    /// The leader ID in a PartitionChangeRecord that leaves the leader and its epoch unchanged.
     public static final int NO_LEADER_CHANGE = -2;
 
     public PartitionRegistration {
@@ -48,7 +48,10 @@ public record PartitionRegistration(
         lastKnownElr = List.copyOf(lastKnownElr);
         if (!directories.isEmpty() && directories.size() != replicas.size()) {
             throw new MetadataReplayException(
-                    "partition with replicas " + replicas + " has directories " + directories);
+                    "The directories "
+                            + directories
+                            + " of a partition do not match its replicas "
+                            + replicas);
         }
     }
 
@@ -56,7 +59,7 @@ public record PartitionRegistration(
         return leader != NO_LEADER;
     }
 
-    /// The first replica, or [#NO_LEADER] when there is none.
+    /// Returns the first replica, or [#NO_LEADER] if there are no replicas.
     public int preferredLeader() {
         return replicas.isEmpty() ? NO_LEADER : replicas.getFirst();
     }
@@ -65,7 +68,8 @@ public record PartitionRegistration(
         return !removingReplicas.isEmpty() || !addingReplicas.isEmpty();
     }
 
-    /// The directory of a replica; null when `brokerId` is no replica, MIGRATING when not told.
+    /// Returns the directory of a replica: MIGRATING if it is not known, or null if `brokerId` is
+    /// not a replica.
     public @Nullable Uuid directory(int brokerId) {
         int index = replicas.indexOf(brokerId);
         if (index < 0) {
@@ -90,7 +94,7 @@ public record PartitionRegistration(
                 orElse(record.lastKnownElr(), List.of()));
     }
 
-    /// This partition after a change.
+    /// Returns this partition with a change applied.
     PartitionRegistration merge(PartitionChangeRecord change) {
         var newReplicas = orElse(change.replicas(), replicas);
         boolean leaderChanges = change.leader() != NO_LEADER_CHANGE;
@@ -110,7 +114,7 @@ public record PartitionRegistration(
                 orElse(change.lastKnownElr(), lastKnownElr));
     }
 
-    /// The partition as it stands, as `features` write it.
+    /// Returns the partition's record, in the format that `features` require.
     public PartitionRecord toRecord(Uuid topicId, int partitionId, FeaturesImage features) {
         var record =
                 new PartitionRecord()
@@ -142,7 +146,7 @@ public record PartitionRegistration(
         return changed == null ? current : changed;
     }
 
-    /// A list that tells of no replica where it is stands for one that says so of each.
+    /// Expands a list without any known directory to one MIGRATING entry per replica.
     private static List<Uuid> orMigrating(List<Uuid> directories, int replicaCount) {
         return directories.stream().allMatch(DirectoryId.MIGRATING::equals)
                 ? DirectoryId.migrating(replicaCount)

@@ -5,18 +5,18 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whom a client quota is for: a user, a client id, both, or an IP address, each by name or as
-/// default.
+/// The entity of a client quota: a user, a client ID, both, or an IP address. Each part is a name
+/// or the default.
 ///
 /// @param parts at most one per type, sorted by type
 public record QuotaEntity(List<Part> parts) implements Comparable<QuotaEntity> {
-    /// Type of a part that names a user.
+    /// The entity type of users.
     public static final String USER = "user";
 
-    /// Type of a part that names a client id.
+    /// The entity type of client IDs.
     public static final String CLIENT_ID = "client-id";
 
-    /// Type of a part that names an IP address.
+    /// The entity type of IP addresses.
     public static final String IP = "ip";
 
     private static final Comparator<Part> PART_ORDER =

@@ -2,8 +2,8 @@ package dev.odradek.metadata;
 
 import dev.odradek.wire.ErrorCode;
 
-/// What an entry of the access control list is about. The place of each is its number in records
-/// and requests. Source: Kafka ResourceType.
+/// The type of resource that an ACL applies to. The ordinal is the code in records and requests.
+/// Source: Kafka ResourceType.
 public enum ResourceType {
     UNKNOWN(ErrorCode.INVALID_REQUEST),
     ANY(ErrorCode.INVALID_REQUEST),
@@ -30,12 +30,12 @@ public enum ResourceType {
         return (byte) ordinal();
     }
 
-    /// What a client is told that may not do what it asked of such a resource.
+    /// Returns the error for a denied operation on a resource of this type.
     public ErrorCode refusal() {
         return refusal;
     }
 
-    /// The type with that number; UNKNOWN for one of a later release.
+    /// Returns the type with that code, or UNKNOWN for a code from a later release.
     public static ResourceType of(int code) {
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : UNKNOWN;
     }

@@ -4,7 +4,7 @@ import dev.odradek.wire.metadata.UserScramCredentialRecord;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// What the cluster keeps of a password (RFC 5802). The arrays are shared: do not write to them.
+/// The stored form of a SCRAM password (RFC 5802). The arrays are shared and must not be modified.
 public record ScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, int iterations) {
 
     static ScramCredential of(UserScramCredentialRecord record) {
@@ -12,7 +12,7 @@ public record ScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, i
                 record.salt(), record.storedKey(), record.serverKey(), record.iterations());
     }
 
-    /// The record that gives it to a user.
+    /// Returns the record that assigns this credential to a user.
     public UserScramCredentialRecord toRecord(ScramKey key) {
         return new UserScramCredentialRecord()
                 .name(key.user())
@@ -41,7 +41,7 @@ public record ScramCredential(byte[] salt, byte[] storedKey, byte[] serverKey, i
                 iterations);
     }
 
-    /// Without the secret.
+    /// Omits the secrets.
     @Override
     public String toString() {
         return "ScramCredential[iterations=" + iterations + "]";

@@ -13,7 +13,7 @@ public enum ScramMechanism {
     SHA_256(1, "SHA-256", "HmacSHA256"),
     SHA_512(2, "SHA-512", "HmacSHA512");
 
-    /// Bounds of Kafka for the iterations of a credential.
+    /// Kafka's bounds for the iteration count of a credential.
     public static final int ITERATIONS_MIN = 4_096;
 
     public static final int ITERATIONS_MAX = 16_384;
@@ -22,7 +22,8 @@ public enum ScramMechanism {
     private final String digest;
     private final String mac;
 
-    /// To be copied, from the first use on: a look for the JDK's provider costs more than a hash.
+    /// Prototypes that are created on first use and then cloned, because a provider lookup costs
+    /// more than a hash.
     private volatile @Nullable MessageDigest newDigest;
 
     private volatile @Nullable Mac newMac;
@@ -33,7 +34,8 @@ public enum ScramMechanism {
         this.mac = mac;
     }
 
-    /// The mechanism of a number in requests and records; null for any other.
+    /// Returns the mechanism with that code in requests and records, or null if the code is
+    /// unknown.
     public static @Nullable ScramMechanism of(byte type) {
         for (ScramMechanism mechanism : values()) {
             if (mechanism.type == type) {
@@ -43,7 +45,8 @@ public enum ScramMechanism {
         return null;
     }
 
-    /// The mechanism of a name, such as `SCRAM-SHA-256`; null for any other.
+    /// Returns the mechanism with that name, such as `SCRAM-SHA-256`, or null if the name is
+    /// unknown.
     public static @Nullable ScramMechanism of(String name) {
         for (ScramMechanism mechanism : values()) {
             if (mechanism.mechanismName().equals(name)) {
@@ -53,17 +56,17 @@ public enum ScramMechanism {
         return null;
     }
 
-    /// Kafka's number for it.
+    /// Returns Kafka's code for the mechanism.
     public byte type() {
         return type;
     }
 
-    /// Its name in SASL.
+    /// Returns the SASL mechanism name.
     public String mechanismName() {
         return "SCRAM-" + digest;
     }
 
-    /// `Hi(password, salt, iterations)`: some milliseconds of work.
+    /// Computes `Hi(password, salt, iterations)`, which takes several milliseconds.
     public byte[] saltedPassword(String password, byte[] salt, int iterations) {
         Mac keyed = keyed(bytes(password));
         keyed.update(salt);
@@ -83,7 +86,7 @@ public enum ScramMechanism {
         return hmac(saltedPassword, bytes("Client Key"));
     }
 
-    /// What the cluster keeps of a salted password.
+    /// Derives the stored credential from a salted password.
     public ScramCredential credential(byte[] salt, byte[] saltedPassword, int iterations) {
         return new ScramCredential(
                 salt,
@@ -109,7 +112,8 @@ public enum ScramMechanism {
             }
             return ((MessageDigest) known.clone()).digest(text);
         } catch (GeneralSecurityException | CloneNotSupportedException e) {
-            throw new IllegalStateException("every JDK has " + digest, e);
+            throw new IllegalStateException(
+                    "The JDK does not provide the required algorithm " + digest, e);
         }
     }
 
@@ -118,14 +122,17 @@ public enum ScramMechanism {
         try {
             if (known == null) {
                 known = Mac.getInstance(mac);
-                known.init(new SecretKeySpec(new byte[1], mac)); // chooses the provider
+                known.init(
+                        new SecretKeySpec(
+                                new byte[1], mac)); // Initialization selects the provider.
                 newMac = known;
             }
             var keyed = (Mac) known.clone();
             keyed.init(new SecretKeySpec(key, mac));
             return keyed;
         } catch (GeneralSecurityException | CloneNotSupportedException e) {
-            throw new IllegalStateException("every JDK has " + mac, e);
+            throw new IllegalStateException(
+                    "The JDK does not provide the required algorithm " + mac, e);
         }
     }
 

@@ -3,8 +3,8 @@ package dev.odradek.metadata;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 
-/// Says when it is time for a snapshot of the metadata log: after so many bytes, or when there is
-/// anything new and the last snapshot is so old. Source: Kafka 4.3.1 SnapshotGenerator.
+/// Decides when to snapshot the metadata log: after a number of bytes, or when there are new
+/// records and the last snapshot has reached a maximum age. Source: Kafka 4.3.1 SnapshotGenerator.
 @OwnedBy("the queue that feeds it")
 public final class SnapshotTrigger {
     private final Clock clock;
@@ -14,7 +14,7 @@ public final class SnapshotTrigger {
     private long lastMs;
 
     /// @param bytesMax `metadata.log.max.record.bytes.between.snapshots`
-    /// @param ageMaxMs `metadata.log.max.snapshot.interval.ms`, 0 for never
+    /// @param ageMaxMs `metadata.log.max.snapshot.interval.ms`; 0 disables the age limit
     public SnapshotTrigger(Clock clock, long bytesMax, long ageMaxMs) {
         this.clock = clock;
         this.bytesMax = bytesMax;
@@ -22,13 +22,13 @@ public final class SnapshotTrigger {
         this.lastMs = clock.monotonicMs();
     }
 
-    /// A snapshot was written or read.
+    /// Records that a snapshot was written or loaded.
     public void onSnapshot() {
         bytes = 0;
         lastMs = clock.monotonicMs();
     }
 
-    /// Records were read from the log.
+    /// Counts records that were read from the log.
     ///
     /// @return whether a snapshot is due
     public boolean onRecords(long sizeBytes) {

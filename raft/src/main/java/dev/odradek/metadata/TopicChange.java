@@ -3,16 +3,16 @@ package dev.odradek.metadata;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What became of one topic that exists after a delta.
+/// The changes of one topic that exists after a delta.
 ///
-/// @param before null when the delta created it
-/// @param after as it is now
-/// @param partitions those that are new or not what they were, as they are now
+/// @param before the previous state, or null if the delta created the topic
+/// @param after the new state
+/// @param partitions the new state of the created and changed partitions
 public record TopicChange(
         @Nullable TopicImage before,
         TopicImage after,
         Map<Integer, PartitionRegistration> partitions) {
-    /// The partition before the delta, or null when it is new.
+    /// Returns the partition's state before the delta, or null if the partition is new.
     public @Nullable PartitionRegistration partitionBefore(int partitionId) {
         return before == null ? null : before.partition(partitionId);
     }

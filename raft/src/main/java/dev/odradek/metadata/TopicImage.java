@@ -4,13 +4,13 @@ import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 
-/// A topic.
+/// The metadata of a topic.
 ///
-/// @param partitions by number, in order
+/// @param partitions the partitions, sorted by index
 public record TopicImage(
         String name, Uuid id, PSortedMap<Integer, PartitionRegistration> partitions) {
 
-    /// The partition, or null when the topic has none of that number.
+    /// Returns the partition, or null if it does not exist.
     public @Nullable PartitionRegistration partition(int partitionId) {
         return partitions.get(partitionId);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// What a run of records makes of the topics.
+/// The changes that a sequence of records makes to the topics.
 public final class TopicsDelta {
     private final TopicsImage before;
     private final TopicsImage start;
@@ -25,7 +25,7 @@ public final class TopicsDelta {
     private final Map<String, Uuid> created = new LinkedHashMap<>();
     private @Nullable Map<Uuid, TopicChange> changes;
 
-    /// A topic that is being changed: the partitions it had, under those that were written.
+    /// A topic that is being changed: its previous partitions, overlaid with the written ones.
     private static final class OpenTopic {
         final String name;
         final PSortedMap<Integer, PartitionRegistration> had;
@@ -51,8 +51,8 @@ public final class TopicsDelta {
         this.start = start;
     }
 
-    /// The topics that are gone, as they were. One that was made anew under its name has another id
-    /// and is among the created ones.
+    /// Returns the last state of the deleted topics. A topic that was recreated under the same name
+    /// has a new ID, and is also among the created topics.
     public Collection<TopicImage> deleted() {
         if (start.size() > 0 || before.size() == 0) {
             return removed.values();
@@ -66,12 +66,12 @@ public final class TopicsDelta {
         return gone;
     }
 
-    /// The topics that exist now and are new or not what they were.
+    /// Returns the existing topics that were created or changed.
     public Collection<TopicChange> changed() {
         return changesById().values();
     }
 
-    /// What became of that topic, or null when nothing did.
+    /// Returns the changes of a topic, or null if it is unchanged.
     public @Nullable TopicChange changed(Uuid topicId) {
         return changesById().get(topicId);
     }
@@ -116,12 +116,12 @@ public final class TopicsDelta {
         PartitionRegistration partition = topic.get(record.partitionId());
         if (partition == null) {
             throw new MetadataReplayException(
-                    "topic " + topic.name + " has no partition " + record.partitionId());
+                    "Topic " + topic.name + " has no partition " + record.partitionId());
         }
         topic.written.put(record.partitionId(), partition.merge(record));
     }
 
-    /// @return the name of the topic that is gone
+    /// @return the name of the deleted topic
     String replay(RemoveTopicRecord record) {
         changes = null;
         var topic = open.remove(record.topicId());
@@ -133,7 +133,7 @@ public final class TopicsDelta {
             return was.name();
         }
         if (topic == null) {
-            throw new MetadataReplayException("no topic has id " + record.topicId());
+            throw new MetadataReplayException("Unknown topic ID " + record.topicId());
         }
         return topic.name;
     }
@@ -149,7 +149,7 @@ public final class TopicsDelta {
         if (id == null) {
             TopicImage topic = start.topic(record.topicName());
             if (topic == null) {
-                throw new MetadataReplayException("no topic is named " + record.topicName());
+                throw new MetadataReplayException("Unknown topic " + record.topicName());
             }
             id = topic.id();
         }
@@ -179,7 +179,7 @@ public final class TopicsDelta {
         if (topic == null) {
             TopicImage was = removed.containsKey(topicId) ? null : start.topic(topicId);
             if (was == null) {
-                throw new MetadataReplayException("no topic has id " + topicId);
+                throw new MetadataReplayException("Unknown topic ID " + topicId);
             }
             topic = new OpenTopic(was.name(), was.partitions());
             open.put(topicId, topic);
@@ -187,7 +187,8 @@ public final class TopicsDelta {
         return topic;
     }
 
-    /// The same object where no topic has changed: who keeps counts of all partitions goes by that.
+    /// Returns the resulting image. It is the same object if no topic changed, which callers that
+    /// cache partition counts rely on.
     TopicsImage apply() {
         if (open.isEmpty() && removed.isEmpty()) {
             return start;

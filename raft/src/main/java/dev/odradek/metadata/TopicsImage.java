@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// All topics: the same ones by id and by name, each in order.
+/// All topics, sorted both by ID and by name.
 public record TopicsImage(
         PSortedMap<Uuid, TopicImage> byId, PSortedMap<String, TopicImage> byName) {
     public static final TopicsImage EMPTY = new TopicsImage(TreePMap.empty(), TreePMap.empty());

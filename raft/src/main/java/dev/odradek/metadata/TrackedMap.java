@@ -10,14 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 
-/// A persistent map under change, which remembers where it came from and which keys were touched.
+/// A persistent map that is being modified. It keeps its original state and tracks the touched
+/// keys.
 final class TrackedMap<K extends Comparable<? super K>, V> {
     private final PSortedMap<K, V> before;
     private final Set<K> touched = new LinkedHashSet<>();
     private PSortedMap<K, V> now;
 
-    /// @param start what the records are applied to; an empty map for a snapshot, which replaces
-    ///   all
+    /// @param start the map that the records are applied to; empty for a snapshot, which replaces
+    ///   everything
     TrackedMap(PSortedMap<K, V> before, PSortedMap<K, V> start) {
         this.before = before;
         this.now = start;
@@ -48,7 +49,7 @@ final class TrackedMap<K extends Comparable<? super K>, V> {
         return now;
     }
 
-    /// Each key whose value is another than before, with its value now; empty when it is gone.
+    /// Returns the new value of each changed key. An empty value means that the key was removed.
     Map<K, Optional<V>> changes() {
         var changes = new LinkedHashMap<K, Optional<V>>();
         for (K key : touched) {

@@ -1,13 +1,13 @@
 package dev.odradek.metadata;
 
-/// The levels `[min, max]` of a feature that a node can act on; both at least 0.
+/// The levels `[min, max]` of a feature that a node supports. Both are at least 0.
 public record VersionRange(short min, short max) {
-    /// What a node supports of a feature that it does not name.
+    /// The range of a feature that a node does not list.
     public static final VersionRange DISABLED = new VersionRange((short) 0, (short) 0);
 
     public VersionRange {
         if (min < 0 || max < min) {
-            throw new IllegalArgumentException("version range " + min + "-" + max);
+            throw new IllegalArgumentException("Invalid version range " + min + "-" + max);
         }
     }
 

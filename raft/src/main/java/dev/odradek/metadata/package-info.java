@@ -1,10 +1,10 @@
-/// What the cluster knows about itself: the immutable [ClusterImage], the [ImageDelta] that a run
-/// of metadata records makes of it, the [ImageLoader] that follows the metadata log, the features
-/// and metadata versions of Apache Kafka 4.3.1, and the way back from an image to the records of a
-/// snapshot. No file, no clock, no thread.
+/// Cluster metadata: the immutable [ClusterImage], the [ImageDelta] that applies metadata records
+/// to it, the [ImageLoader] that follows the metadata log, the features and metadata versions of
+/// Apache Kafka 4.3.1, and the conversion of an image into snapshot records. The package uses no
+/// files, clocks or threads.
 ///
-/// Threads: images and everything in them are immutable and may be read by anyone; deltas and
-/// loaders belong to the queue that made them.
+/// Threads: images and their contents are immutable and may be read by any thread; deltas and
+/// loaders belong to the queue that created them.
 @NullMarked
 package dev.odradek.metadata;
 

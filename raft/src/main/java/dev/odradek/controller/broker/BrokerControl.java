@@ -16,15 +16,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/// Decides on the life of registered brokers: heartbeats, fencing and unfencing, controlled
-/// shutdown, directories that fail.
+/// Manages the lifecycle of registered brokers: heartbeats, fencing and unfencing, controlled
+/// shutdown and failed log directories.
 ///
 /// ```
-///            has read its registration            wants to go
-///   fenced ----------------------------> active --------------> leaving
-///          <----------------------------                           |
-///            silent, gone, or it wants to                          | leads nothing, and all
-///          <-------------------------------------------------------+ others have heard of it
+///           caught up to its registration        wants shutdown
+///   fenced ------------------------------> active --------------> controlled shutdown
+///          <------------------------------                           |
+///           timed out, unreachable, or                               | leads no partition, and
+///           wants fencing                                            | all active brokers have
+///          <---------------------------------------------------------+ read that
 /// ```
 ///
 /// Source: Kafka 4.3.1 BrokerHeartbeatManager, ReplicationControlManager.
@@ -39,7 +40,7 @@ public final class BrokerControl {
         this.sessions = sessions;
     }
 
-    /// A broker tells that it lives, how far it has read, and what it wants to be.
+    /// Handles a heartbeat, which carries the broker's metadata offset and its desired state.
     public Decision<BrokerHeartbeatResponse> heartbeat(
             ClusterView view,
             ControllerContext context,
@@ -58,7 +59,8 @@ public final class BrokerControl {
         var was = standing(broker);
         var standing = next(view, broker, request, isCaughtUp && lost.isEmpty());
         var records = new ArrayList<VersionedRecord>();
-        // A controller that was lost meanwhile may have moved only some of its leaderships.
+        // A controller that failed in the meantime may have moved only some of the broker's
+        // leaderships.
         boolean stillLeads =
                 standing == Standing.LEAVING && view.index().hasLeaderships(broker.id());
         if (standing != was || stillLeads) {
@@ -100,7 +102,7 @@ public final class BrokerControl {
                         .shouldShutDown(standing == Standing.GONE));
     }
 
-    /// Directories that went offline since the broker last told.
+    /// Returns the log directories that went offline since the broker's previous heartbeat.
     private static List<Uuid> lostDirectories(
             ClusterView view, BrokerRegistration broker, BrokerHeartbeatRequest request) {
         return view.version().isDirectoryAssignmentSupported()
@@ -108,7 +110,7 @@ public final class BrokerControl {
                 : List.of();
     }
 
-    /// Where a broker is in its life.
+    /// The lifecycle state of a broker, as the controller sees it.
     private enum Standing {
         FENCED,
         ACTIVE,
@@ -123,8 +125,8 @@ public final class BrokerControl {
         return broker.inControlledShutdown() ? Standing.LEAVING : Standing.ACTIVE;
     }
 
-    /// @param mayEnter whether it could be let in: it has read its registration, and the image
-    ///   knows what it has
+    /// @param mayEnter whether the broker may be unfenced: it has read its registration, and the
+    ///   image reflects its failed directories
     private Standing next(
             ClusterView view,
             BrokerRegistration broker,
@@ -155,8 +157,8 @@ public final class BrokerControl {
         };
     }
 
-    /// Whether somebody would wait for the broker if it went at once: clients for a leader, or a
-    /// leader for a follower that it takes to be in sync.
+    /// Whether an immediate shutdown would make others wait: clients for a new leader, or a leader
+    /// for a follower that is still in the ISR.
     private static boolean isMissed(ClusterView view, int id) {
         return view.index().hasLeaderships(id)
                 || (!view.index().with(id).isEmpty()
@@ -170,13 +172,13 @@ public final class BrokerControl {
                 .brokerEpoch(broker.epoch());
     }
 
-    /// Takes the broker out of all ISRs, and its leaderships with that.
+    /// Removes the broker from all ISRs, which also moves its leaderships.
     static List<VersionedRecord> leaveIsrs(ClusterView view, int id) {
         return view.move(
                 ClusterView.Movement.removal(id), view.index().with(id), p -> p.isr().contains(id));
     }
 
-    /// Takes the broker out of everything, then fences it.
+    /// Removes the broker from all ISRs, then fences it.
     private static List<VersionedRecord> fence(ClusterView view, BrokerRegistration broker) {
         var records = leaveIsrs(view, broker.id());
         if (!broker.fenced()) {
@@ -185,7 +187,7 @@ public final class BrokerControl {
         return records;
     }
 
-    /// Lets the broker in, and gives it what has no leader and it may lead.
+    /// Unfences the broker, and elects it for the leaderless partitions that it may lead.
     private static List<VersionedRecord> unfence(ClusterView view, BrokerRegistration broker) {
         var records = new ArrayList<VersionedRecord>();
         records.add(VersionedRecord.of(change(broker).fenced(UNFENCE), 0));
@@ -197,8 +199,8 @@ public final class BrokerControl {
         return records;
     }
 
-    /// Takes leaderships and ISR memberships from a broker that wants to go. That it is leaving is
-    /// said last: its offset is the one that the others must have read.
+    /// Starts a controlled shutdown by moving the broker's leaderships and removing it from all
+    /// ISRs. The state change is the last record, because other brokers must read up to its offset.
     private static List<VersionedRecord> shutDown(ClusterView view, BrokerRegistration broker) {
         var records = leaveIsrs(view, broker.id());
         if (!broker.inControlledShutdown()) {
@@ -207,16 +209,17 @@ public final class BrokerControl {
         return records;
     }
 
-    /// Fences one broker whose session is over; the response says whether there was one.
+    /// Fences one broker whose session has expired. The response indicates whether there was such a
+    /// broker.
     public Decision<Boolean> fenceStale(ClusterView view, long nowMs) {
         sessions.beforeCheck(nowMs);
         var stale = sessions.stale(view.image(), nowMs);
         return stale.map(b -> Decision.of(fence(view, b), true)).orElse(Decision.answer(false));
     }
 
-    /// Nobody listens any more where the broker did: fences it, and lets its successor register.
+    /// Fences a broker whose address refuses connections, and lets its next incarnation register.
     ///
-    /// @param sinceMs when that was found out; a heartbeat that came later disproves it
+    /// @param sinceMs when the probe started; a later heartbeat invalidates its result
     public Decision<Boolean> fenceGone(
             ClusterView view, int brokerId, long brokerEpoch, long sinceMs) {
         BrokerRegistration broker = view.image().broker(brokerId);

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// What only the active controller knows of the brokers: when each was last heard of, and how far
-/// it has read the metadata log. Gone with the leadership. Source: Kafka 4.3.1
-/// BrokerHeartbeatManager and BrokerHeartbeatTracker.
+/// The broker state that only the active controller has: the time of each broker's last heartbeat,
+/// and its offset in the metadata log. The state does not survive a change of leadership. Source:
+/// Kafka 4.3.1 BrokerHeartbeatManager and BrokerHeartbeatTracker.
 @OwnedBy("the controller's queue")
 public final class BrokerSessions {
     private static final class Session {
         final long epoch;
-        // What the session counts from: the last heartbeat, or when this controller took over.
+        // The start of the session timeout: the last heartbeat, or the activation of this
+        // controller.
         long contactMs;
         long heardMs = LONG_AGO;
         boolean heardFromElsewhere;
@@ -33,17 +34,17 @@ public final class BrokerSessions {
         }
     }
 
-    /// Somebody found that nobody listens at the broker's address.
+    /// A report that a broker's address refuses connections.
     private record Absence(long epoch, long sinceMs) {}
 
-    /// Before any session that counts, however much time is left out of account.
+    /// A time before any valid session, even after pauses of the process are added to it.
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final long timeoutMs;
     private final Map<Integer, Session> sessions = new HashMap<>();
     private final Map<Integer, Absence> absences = new HashMap<>();
 
-    /// When brokers were heard of, for who asks from other threads.
+    /// The last heartbeat time of each broker, for readers on other threads.
     private volatile PSortedMap<Integer, Long> heard = TreePMap.empty();
 
     private long lastCheckMs;
@@ -54,10 +55,11 @@ public final class BrokerSessions {
         this.timeoutMs = timeoutMs;
     }
 
-    /// Begins anew: every broker that is not fenced counts as heard of just now, unless it was
-    /// found to be gone within the last session timeout. The one that led the quorum counts as
-    /// heard of when it did last, and has half a session at least to find this controller: a
-    /// process that stands still costs one session, not an election more.
+    /// Starts new sessions when this controller becomes active. Every unfenced broker counts as
+    /// just heard from, unless it was reported unreachable within the last session timeout. The
+    /// broker on the former quorum leader counts from its last contact, but has at least half a
+    /// session to find this controller. A paused process is thus fenced after one session timeout,
+    /// rather than a session timeout plus an election.
     public void reset(ClusterImage image, long nowMs) {
         sessions.clear();
         heard = TreePMap.empty();
@@ -79,12 +81,13 @@ public final class BrokerSessions {
         formerLeader = -1;
     }
 
-    /// When each broker was last heard of, in ms; any thread.
+    /// Returns the last heartbeat time of each broker, in milliseconds. May be called from any
+    /// thread.
     public Map<Integer, Long> heard() {
         return heard;
     }
 
-    /// Another node leads the quorum, and has just been heard of.
+    /// Records contact with another node that leads the quorum.
     public void leaderHeard(int nodeId, long nowMs) {
         formerLeader = nodeId;
         formerLeaderHeardMs = nowMs;
@@ -97,14 +100,14 @@ public final class BrokerSessions {
                 && nowMs - absence.sinceMs() <= timeoutMs;
     }
 
-    /// Keeps in mind that the broker was found to be gone, for when this controller takes over.
+    /// Remembers that a broker was unreachable, in case this controller becomes active.
     public void absent(int brokerId, long epoch, long sinceMs) {
         absences.put(brokerId, new Absence(epoch, sinceMs));
     }
 
-    /// The broker was found to be gone: its successor need not wait.
+    /// Expires the session of an unreachable broker, so that its next incarnation need not wait.
     ///
-    /// @return false when it is not known at that epoch, or was heard of after `sinceMs`
+    /// @return false if the broker is unknown at that epoch, or sent a heartbeat after `sinceMs`
     boolean endUnlessHeard(int brokerId, long epoch, long sinceMs) {
         Session session = session(brokerId, epoch);
         if (session == null || session.heardMs > sinceMs) {
@@ -114,15 +117,16 @@ public final class BrokerSessions {
         return true;
     }
 
-    /// A registration was appended.
+    /// Records an appended registration.
     ///
-    /// @param offset of its record
+    /// @param offset the offset of the registration record
     public void registered(BrokerRegistration broker, long offset) {
         Session old = sessions.get(broker.id());
         if (old != null && old.epoch == broker.epoch()) {
             old.registrationOffset = offset;
         } else {
-            // The first heartbeat begins the session: until then another process may take over.
+            // The session starts with the first heartbeat. Until then, another process may register
+            // with the same ID.
             sessions.put(broker.id(), new Session(broker.epoch(), LONG_AGO, offset));
         }
     }
@@ -132,9 +136,9 @@ public final class BrokerSessions {
         heard = heard.minus(brokerId);
     }
 
-    /// A heartbeat came. Does nothing for a broker that is not known at that epoch.
+    /// Records a heartbeat. Does nothing if the broker is unknown at that epoch.
     ///
-    /// @param isFromElsewhere it came from another process than this one
+    /// @param isFromElsewhere whether the heartbeat came from another process
     void touch(int brokerId, long epoch, long metadataOffset, boolean isFromElsewhere, long nowMs) {
         Session session = session(brokerId, epoch);
         if (session != null) {
@@ -151,7 +155,8 @@ public final class BrokerSessions {
         return session != null && session.epoch == epoch ? session : null;
     }
 
-    /// The broker said that it goes: its successor need not wait.
+    /// Expires the session of a broker that is shutting down, so that its next incarnation need not
+    /// wait.
     void end(int brokerId) {
         Session session = sessions.get(brokerId);
         if (session != null) {
@@ -159,26 +164,27 @@ public final class BrokerSessions {
         }
     }
 
-    /// Whether the broker was heard of within the session timeout.
+    /// Whether the broker had contact within the session timeout.
     boolean isValid(int brokerId, long epoch, long nowMs) {
         Session session = session(brokerId, epoch);
         return session != null && nowMs - session.contactMs <= timeoutMs;
     }
 
-    /// Whether another process than this one has sent heartbeats for the broker.
+    /// Whether another process has sent heartbeats for the broker.
     boolean wasHeardFromElsewhere(int brokerId, long epoch) {
         Session session = session(brokerId, epoch);
         return session != null && session.heardFromElsewhere;
     }
 
-    /// The offset of the broker's registration record, as far as known, else its epoch.
+    /// Returns the offset of the broker's registration record if it is known, otherwise the broker
+    /// epoch.
     long registrationOffset(BrokerRegistration broker) {
         Session session = session(broker.id(), broker.epoch());
         return session == null ? broker.epoch() : session.registrationOffset;
     }
 
-    /// The sessions are about to be checked. Time in which this process did not run, stopped or
-    /// starved, is time in which it could not hear of anybody: it does not count.
+    /// Called before the sessions are checked. Extends them by any time in which this process was
+    /// paused or starved, because it could not receive heartbeats then.
     public void beforeCheck(long nowMs) {
         long gapMs = nowMs - lastCheckMs;
         lastCheckMs = nowMs;
@@ -189,15 +195,15 @@ public final class BrokerSessions {
         }
     }
 
-    /// A broker that is not fenced and has not been heard of for too long.
+    /// Returns an unfenced broker whose session has expired.
     public Optional<BrokerRegistration> stale(ClusterImage image, long nowMs) {
         return image.brokers().values().stream()
                 .filter(b -> !b.fenced() && !isValid(b.id(), b.epoch(), nowMs))
                 .findFirst();
     }
 
-    /// How long it takes, in ms, until the first of these sessions is over if nobody is heard of; 1
-    /// at least.
+    /// Returns the milliseconds, at least 1, until the first session of an unfenced broker expires
+    /// without further heartbeats.
     public long untilNextEndMs(ClusterImage image, long nowMs) {
         return image.brokers().values().stream()
                 .filter(broker -> !broker.fenced())
@@ -208,7 +214,8 @@ public final class BrokerSessions {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /// The others must have read up to `offset` before the broker may go; the first one counts.
+    /// Records the offset that the other brokers must reach before this broker may shut down. Only
+    /// the first call has an effect.
     public void shuttingDown(int brokerId, long offset) {
         Session session = sessions.get(brokerId);
         if (session != null && session.shutdownOffset < 0) {
@@ -223,7 +230,8 @@ public final class BrokerSessions {
         }
     }
 
-    /// Whether every active broker has read what took the leadership from one that is leaving.
+    /// Whether every active broker has read the records that moved leadership away from a broker in
+    /// controlled shutdown.
     boolean mayShutDown(ClusterImage image, int brokerId) {
         Session leaving = sessions.get(brokerId);
         if (leaving == null) {

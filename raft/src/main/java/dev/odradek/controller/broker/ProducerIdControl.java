@@ -10,9 +10,9 @@ import dev.odradek.wire.message.AllocateProducerIdsResponse;
 import dev.odradek.wire.metadata.ProducerIdsRecord;
 import java.util.List;
 
-/// Hands out producer ids to brokers, in blocks. Source: Kafka 4.3.1 ProducerIdControlManager.
+/// Allocates blocks of producer IDs to brokers. Source: Kafka 4.3.1 ProducerIdControlManager.
 public final class ProducerIdControl {
-    /// Ids in one block.
+    /// The number of IDs in one block.
     static final int BLOCK_SIZE = 1_000;
 
     public Decision<AllocateProducerIdsResponse> allocate(

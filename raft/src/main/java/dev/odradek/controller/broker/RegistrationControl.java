@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which processes belong to the cluster, and under which epoch. Source: Kafka 4.3.1
+/// Registers brokers and controllers, and assigns broker epochs. Source: Kafka 4.3.1
 /// ClusterControlManager, ReplicationControlManager.
 public final class RegistrationControl {
     private final ControllerSettings settings;
@@ -42,9 +42,9 @@ public final class RegistrationControl {
         this.sessions = sessions;
     }
 
-    /// A broker process started, or tells more about itself.
+    /// Registers a new broker incarnation, or updates the registration of the current one.
     ///
-    /// @param newEpoch what a new incarnation's epoch would be: the log's end
+    /// @param newEpoch the epoch for a new incarnation, which is the log end offset
     /// @param kraftVersion the finalized `kraft.version`
     public Decision<BrokerRegistrationResponse> register(
             ClusterView view,
@@ -98,7 +98,8 @@ public final class RegistrationControl {
             records.addAll(cleanUp(view, id, wasClean, request.logDirs()));
             record.brokerEpoch(newEpoch);
         }
-        // The registration comes last: if only what is before it survives, the broker tries again.
+        // The registration comes last, so that the broker retries if only the earlier records are
+        // committed.
         records.add(new VersionedRecord(record, view.version().registerBrokerRecordVersion()));
         return Decision.of(records, response.brokerEpoch(record.brokerEpoch()));
     }
@@ -128,9 +129,9 @@ public final class RegistrationControl {
         return checkFeatures(view, request, kraftVersion);
     }
 
-    /// Whether the process that registered before counts as alive. When the active controller's own
-    /// process registers, an earlier one on its directories is dead, and only what was heard from
-    /// elsewhere speaks for another.
+    /// Whether the previously registered incarnation counts as alive. If the active controller's
+    /// own process registers, any earlier process on the same directories has exited, so only
+    /// heartbeats from another process indicate a duplicate.
     private boolean isAlive(BrokerRegistration earlier, ControllerContext context, long nowMs) {
         boolean isSelf = context.isLocal() && earlier.id() == settings.nodeId();
         return sessions.isValid(earlier.id(), earlier.epoch(), nowMs)
@@ -179,9 +180,9 @@ public final class RegistrationControl {
         return ErrorCode.NONE;
     }
 
-    /// What an earlier incarnation of a broker left in the partitions.
+    /// Returns the records that remove an earlier incarnation of a broker from its partitions.
     ///
-    /// @param directories the log directories that it has now
+    /// @param directories the broker's current log directories
     private static List<VersionedRecord> cleanUp(
             ClusterView view, int id, boolean wasClean, List<Uuid> directories) {
         if (!view.image().features().isElrEnabled()) {
@@ -202,9 +203,10 @@ public final class RegistrationControl {
         return records;
     }
 
-    /// Whether the directory of a replica is not there any more, as after a change of disks, and
-    /// another replica has all that it had: it will begin anew, and must not lead before it is in
-    /// sync. Where no other one has, its files may come back in another directory.
+    /// Whether the replica's log directory no longer exists, as after a disk replacement, and
+    /// another replica has all its data. The replica then starts empty and must not lead until it
+    /// is in sync. If no other replica has the data, the files may still reappear in another
+    /// directory.
     private static boolean isReplaceable(
             PartitionRegistration partition, int id, List<Uuid> directories) {
         return DirectoryId.isGone(partition.directory(id), directories)
@@ -212,12 +214,12 @@ public final class RegistrationControl {
                         .anyMatch(other -> other != id);
     }
 
-    /// Whether the replica there has all that is committed.
+    /// Whether the broker's replica has all committed records.
     private static boolean isComplete(PartitionRegistration partition, int id) {
         return partition.isr().contains(id) || partition.elr().contains(id);
     }
 
-    /// Forgets a broker.
+    /// Unregisters a broker.
     public Decision<UnregisterBrokerResponse> unregister(
             ClusterView view, UnregisterBrokerRequest request) {
         int id = request.brokerId();
@@ -240,7 +242,7 @@ public final class RegistrationControl {
         return Decision.of(records, new UnregisterBrokerResponse().errorMessage(null));
     }
 
-    /// A controller process started (KIP-919).
+    /// Registers a controller (KIP-919).
     public Decision<ControllerRegistrationResponse> register(
             ClusterView view, ControllerRegistrationRequest request) {
         var response = new ControllerRegistrationResponse().errorMessage(null);

@@ -1,7 +1,7 @@
 /// Cluster membership. [RegistrationControl] registers brokers and controllers; [BrokerControl]
 /// handles heartbeats, fencing, controlled shutdown and failed directories; [BrokerSessions] holds
 /// the heartbeat times, which are not in the metadata log. [ProducerIdControl] allocates blocks of
-/// producer ids to registered brokers.
+/// producer IDs to registered brokers.
 ///
 /// Threads: the controller's queue.
 @NullMarked

@@ -26,13 +26,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Decides on changes of dynamic configs. Source: Kafka 4.3.1 ConfigurationControlManager and
+/// Handles dynamic config updates. Source: Kafka 4.3.1 ConfigurationControlManager and
 /// ControllerApis.
 public final class ConfigControl {
     public static final String MIN_ISR = "min.insync.replicas";
     private static final String CORDONED_DIRS = "cordoned.log.dirs";
 
-    /// One change of one key, or what is wrong with it.
+    /// A change of one key. A null value deletes the key.
     private record Change(String key, @Nullable String value) {}
 
     private interface Operations {
@@ -44,12 +44,13 @@ public final class ConfigControl {
 
     private final ConfigPolicy policy;
 
-    /// @param policy has the last word
+    /// @param policy the final check, applied after the built-in validation
     public ConfigControl(ConfigPolicy policy) {
         this.policy = policy;
     }
 
-    /// Sets, deletes, appends and subtracts single values.
+    /// Handles IncrementalAlterConfigs, which sets, deletes, appends to and subtracts from
+    /// individual values.
     public Decision<IncrementalAlterConfigsResponse> alter(
             ClusterView view, ControllerContext context, IncrementalAlterConfigsRequest request) {
         var response = new IncrementalAlterConfigsResponse();
@@ -108,7 +109,7 @@ public final class ConfigControl {
             ConfigResource resource,
             IncrementalAlterConfigsRequest.AlterConfigsResource asked,
             List<VersionedRecord> records) {
-        // The last operation on a key counts.
+        // The last operation on a key wins.
         var operations =
                 new LinkedHashMap<String, IncrementalAlterConfigsRequest.AlterableConfig>();
         for (var config : asked.configs()) {
@@ -153,7 +154,8 @@ public final class ConfigControl {
         return check(view, context, resource, changes, List.of(), false, records);
     }
 
-    /// Replaces all values of each resource: what is not mentioned is deleted.
+    /// Handles AlterConfigs, which replaces all values of each resource. Keys that the request
+    /// omits are deleted.
     public Decision<AlterConfigsResponse> replace(
             ClusterView view, ControllerContext context, AlterConfigsRequest request) {
         var response = new AlterConfigsResponse();
@@ -247,7 +249,7 @@ public final class ConfigControl {
                 } else {
                     after.put(change.key(), value);
                 }
-                // Brokers reload what a value points to even when the value is the same.
+                // Brokers reload the file that a value refers to even if the value is unchanged.
                 if (!Objects.equals(before.get(change.key()), value)
                         || resource.type() == ConfigResource.Type.BROKER) {
                     added.add(record(resource, change));
@@ -260,7 +262,7 @@ public final class ConfigControl {
             error = checkExists(view.image(), resource);
         }
         if (!error.isFailure()) {
-            // What a request only leaves out is not shown to policies.
+            // Keys that are deleted only by omission are not passed to the policy.
             dropped.forEach(change -> altered.remove(change.key()));
             error = policy.check(resource, altered);
         }
@@ -372,8 +374,8 @@ public final class ConfigControl {
                 0);
     }
 
-    /// What makes it safe to switch eligible leader replicas on: one `min.insync.replicas` for all
-    /// brokers, and none of a single broker.
+    /// Returns the records that make it safe to enable ELR: a cluster-level `min.insync.replicas`,
+    /// and the deletion of all broker-level values.
     static List<VersionedRecord> elrSafetyRecords(ClusterView view) {
         var records = new ArrayList<VersionedRecord>();
         var configs = view.image().configs();

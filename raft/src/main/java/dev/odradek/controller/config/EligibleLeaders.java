@@ -14,18 +14,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/// Keeps eligible leader replicas (KIP-966) true when `min.insync.replicas` changes.
+/// Keeps eligible leader replicas (ELR, KIP-966) valid when `min.insync.replicas` changes.
 ///
-/// Such a replica has all that is committed, because nothing is committed while the ISR is below
-/// its minimum. A lower minimum ends that where the ISR reaches it: there they are cleared.
-/// Everywhere else they stay, above all where nobody leads: they are all that can be elected
-/// without a loss. Kafka clears them all.
+/// An ELR member has all committed records, because nothing is committed while the ISR is below its
+/// minimum. A lower minimum ends that guarantee for partitions whose ISR now meets it, so their ELR
+/// is cleared. All other partitions keep their ELR. This matters most for leaderless partitions,
+/// where only ELR members can be elected without data loss. Kafka clears the ELR of all partitions.
 final class EligibleLeaders {
     private EligibleLeaders() {}
 
-    /// What a change of configs takes from eligible leaders.
+    /// Returns the records that clear the ELRs that a config change invalidates.
     ///
-    /// @param changes the records of that change, which may hold others too
+    /// @param changes the records of that change, possibly among other records
     static List<VersionedRecord> cleared(ClusterView view, List<VersionedRecord> changes) {
         var minimums =
                 changes.stream()
@@ -60,8 +60,9 @@ final class EligibleLeaders {
                 (topic, partition) -> partition.isr().size() < after.minIsr(topic));
     }
 
-    /// What the end of the feature takes from them: no leader heeds them any more, but where there
-    /// is none, one of them can still become it.
+    /// Returns the records that clear ELRs when the feature is disabled. Leaders no longer maintain
+    /// the guarantee, but a leaderless partition keeps its ELR so that a member can still be
+    /// elected.
     static List<VersionedRecord> clearedWhereLed(ClusterView view) {
         return cleared(
                 view,
@@ -97,7 +98,7 @@ final class EligibleLeaders {
                 records.add(clear(topic.name()));
             }
         }
-        // One record for all, so that no number of topics is too many for one change.
+        // Use a single record, so that the change fits into one batch for any number of topics.
         return all && !anyStays && !records.isEmpty() ? List.of(clear("")) : records;
     }
 

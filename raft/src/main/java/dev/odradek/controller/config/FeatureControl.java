@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides on finalized features. Source: Kafka 4.3.1 FeatureControlManager.
+/// Handles updates of finalized feature levels. Source: Kafka 4.3.1 FeatureControlManager.
 public final class FeatureControl {
     private static final byte UPGRADE = 1;
     private static final byte SAFE_DOWNGRADE = 2;
@@ -32,13 +32,13 @@ public final class FeatureControl {
     private final ControllerSettings settings;
     private final Quorum quorum;
 
-    /// @param quorum keeps `kraft.version`, and knows the voters
+    /// @param quorum provides `kraft.version` and the voters
     public FeatureControl(ControllerSettings settings, Quorum quorum) {
         this.settings = settings;
         this.quorum = quorum;
     }
 
-    /// Finalizes all levels asked for, or none.
+    /// Finalizes either all requested levels or none.
     public Decision<UpdateFeaturesResponse> update(
             ClusterView view, ControllerContext context, UpdateFeaturesRequest request) {
         var response = new UpdateFeaturesResponse();

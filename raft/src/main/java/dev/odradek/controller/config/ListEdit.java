@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of a setting whose value is a comma-separated list. Blanks around an entry do not count.
+/// Edits of a config whose value is a comma-separated list. Whitespace around entries is ignored.
 public final class ListEdit {
     private ListEdit() {}
 
-    /// The list with the entries of `added` that it does not have yet.
+    /// Returns the list with the entries of `added` that it does not already contain.
     public static String append(@Nullable String list, @Nullable String added) {
         List<String> entries = entries(list);
         entries(added).stream().filter(entry -> !entries.contains(entry)).forEach(entries::add);
         return String.join(",", entries);
     }
 
-    /// The list without the entries of `removed`.
+    /// Returns the list without the entries of `removed`.
     public static String subtract(@Nullable String list, @Nullable String removed) {
         List<String> entries = entries(list);
         entries.removeAll(entries(removed));

@@ -29,10 +29,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/// Decides on client quotas, and describes them. Source: Kafka 4.3.1 ClientQuotaControlManager and
+/// Alters and describes client quotas. Source: Kafka 4.3.1 ClientQuotaControlManager and
 /// ClientQuotasImage.
 public final class QuotaControl {
-    /// Quotas of users and clients, with the largest value; those without one may be fractions.
+    /// The quota keys of users and clients, with their maximum values. NaN marks a key that has no
+    /// maximum and allows fractions.
     private static final Map<String, Double> CLIENT_KEYS =
             Map.of(
                     "producer_byte_rate",
@@ -53,7 +54,7 @@ public final class QuotaControl {
         this.settings = settings;
     }
 
-    /// Sets and removes quotas; each entity stands or falls by itself.
+    /// Sets and removes quotas. Each entity succeeds or fails independently.
     public Decision<AlterClientQuotasResponse> alter(
             ClusterView view, AlterClientQuotasRequest request) {
         var records = new ArrayList<VersionedRecord>();

@@ -12,12 +12,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// The cluster as the metadata log has it: what is committed, and what the active controller has
-/// appended since. It follows the log on a standby controller too, so that taking over replays
-/// nothing.
+/// The cluster state in the metadata log: the committed state, and the changes that the active
+/// controller has appended since. A standby controller keeps it current too, so that a failover
+/// needs no replay.
 @OwnedBy("the controller's queue")
 public final class ClusterHistory {
-    /// An image, and where to find partitions in it.
+    /// An image with the index of its partitions.
     public record State(ClusterImage image, PartitionIndex partitions) {
         static final State EMPTY = new State(ClusterImage.EMPTY, PartitionIndex.EMPTY);
 
@@ -25,7 +25,7 @@ public final class ClusterHistory {
             return new State(image.withProvenance(provenance), partitions);
         }
 
-        /// What a snapshot says, while it can be read; on any thread.
+        /// Loads the state from a snapshot that is still readable. May be called from any thread.
         public static State of(SnapshotContents snapshot) {
             var history = new ClusterHistory();
             history.loader.replaySnapshot(snapshot);
@@ -41,7 +41,7 @@ public final class ClusterHistory {
     private PartitionIndex partitions = PartitionIndex.EMPTY;
     private State committed = State.EMPTY;
 
-    /// With all that was appended.
+    /// Returns the state that includes all appended records.
     public State newest() {
         return new State(loader.image(), partitions);
     }
@@ -55,11 +55,11 @@ public final class ClusterHistory {
         return loader.transactionStartOffset() >= 0;
     }
 
-    /// Applies a batch, then has it appended: what cannot be replayed must not get into the log.
-    /// When either fails, nothing has happened.
+    /// Applies a batch and then appends it, so that records that cannot be replayed never reach the
+    /// log. If either step fails, the state is unchanged.
     ///
-    /// @param baseOffset that the first record will have
-    /// @param append gives the offset of the last record
+    /// @param baseOffset the offset that the first record will have
+    /// @param append appends the batch and returns the offset of its last record
     public long append(
             long baseOffset,
             int epoch,
@@ -81,7 +81,7 @@ public final class ClusterHistory {
         return last;
     }
 
-    /// A batch was committed that this node appended, or that carries no records.
+    /// Commits a batch that this node appended, or that contains no metadata records.
     public void commitOwn(CommittedBatch batch) {
         var state = committed;
         while (!appended.isEmpty() && appended.peek().lastOffset() <= batch.lastOffset()) {
@@ -96,7 +96,7 @@ public final class ClusterHistory {
         }
     }
 
-    /// A batch was committed that another node appended.
+    /// Replays a committed batch that another node appended.
     public void follow(CommittedBatch batch) {
         loader.replayBatch(
                 batch.baseOffset(),
@@ -107,13 +107,13 @@ public final class ClusterHistory {
         committed = newest();
     }
 
-    /// What was appended and is not committed may never be: it is forgotten.
+    /// Discards the uncommitted changes, which may never be committed.
     public void forgetAppended() {
         appended.clear();
         reset(committed);
     }
 
-    /// All that is known is replaced.
+    /// Replaces the entire state.
     public void replace(State state) {
         appended.clear();
         committed = state;

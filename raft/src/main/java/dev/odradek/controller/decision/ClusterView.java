@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/// What the deciding classes ask of an image, beside what it says by itself.
+/// A metadata image with the derived queries that controller decisions need.
 ///
-/// @param image the newest one, committed or not
-/// @param index of its partitions
+/// @param image the newest image, which may be uncommitted
+/// @param index the index of the image's partitions
 public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules configs) {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -35,13 +35,14 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
         return image.features().metadataVersionOrMinimum();
     }
 
-    /// Neither fenced nor leaving.
+    /// Whether the broker is neither fenced nor in controlled shutdown.
     public boolean isActive(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);
         return broker != null && broker.isActive();
     }
 
-    /// [ApiError#NONE] when the broker is registered at that epoch.
+    /// Returns [ApiError#NONE] if the broker is registered with that epoch, otherwise
+    /// STALE_BROKER_EPOCH.
     public ApiError checkBrokerEpoch(int brokerId, long epoch) {
         BrokerRegistration broker = image.broker(brokerId);
         if (broker == null) {
@@ -57,8 +58,8 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
         return ApiError.NONE;
     }
 
-    /// The directory of a new replica as far as the controller can tell: the only one there is, or
-    /// the broker's own choice.
+    /// Returns the directory for a new replica: the broker's only directory, or a placeholder if
+    /// the broker has to choose.
     public Uuid defaultDirectory(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);
         if (broker == null) {
@@ -75,7 +76,7 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
         return "true".equalsIgnoreCase(configs.topicValue(image.configs(), topic.name(), UNCLEAN));
     }
 
-    /// `min.insync.replicas`, at most the replication factor.
+    /// Returns the effective `min.insync.replicas`, capped at the replication factor.
     public int minIsr(TopicImage topic) {
         String value = configs.topicValue(image.configs(), topic.name(), MIN_ISR);
         PartitionRegistration first = topic.partition(0);
@@ -93,11 +94,11 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
                 this::isActive);
     }
 
-    /// What the configs say of a topic: looked up once, however many partitions it has.
+    /// The relevant configs of a topic, looked up once for all its partitions.
     private record TopicRules(int minIsr, boolean isUncleanElectionEnabled) {}
 
-    /// A change of a partition whose leader must be one of `acceptable`, on a directory that is
-    /// online.
+    /// Starts a partition change whose leader must be `acceptable` and have its replica in an
+    /// online directory.
     private PartitionChange change(
             TopicRules rules,
             TopicImage topic,
@@ -129,11 +130,12 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
                 : change;
     }
 
-    /// A broker that comes or goes.
+    /// A change in the availability of a broker. Unused components are
+    /// [PartitionRegistration#NO_LEADER].
     ///
-    /// @param removed leaves every ISR and leads nothing, or [PartitionRegistration#NO_LEADER]
-    /// @param added counts as alive although the image still has it fenced, or NO_LEADER
-    /// @param lost as removed, and what it had is gone: not eligible any more, or NO_LEADER
+    /// @param removed the broker that leaves every ISR and loses its leaderships
+    /// @param added the broker that counts as active, although it is still fenced in the image
+    /// @param lost like `removed`, but the broker may have lost data, so it also leaves the ELR
     public record Movement(int removed, int added, int lost) {
         public static Movement removal(int brokerId) {
             return new Movement(brokerId, NO_LEADER, NO_LEADER);
@@ -148,8 +150,9 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
         }
     }
 
-    /// What `movement` does to the partitions of `topics` that `concerned` picks: leader and ISR
-    /// changes. Source: Kafka 4.3.1 ReplicationControlManager.generateLeaderAndIsrUpdates.
+    /// Returns the leader and ISR changes that `movement` causes in the partitions of `topics` that
+    /// match `concerned`. Source: Kafka 4.3.1
+    /// ReplicationControlManager.generateLeaderAndIsrUpdates.
     public List<VersionedRecord> move(
             Movement movement,
             Collection<Uuid> topics,

@@ -6,21 +6,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a request leads to.
+/// The result of handling a controller request.
 ///
-/// @param records to append; when there are none, the response holds as soon as what it is based on
-///   is committed
-/// @param response given when the records are committed
-/// @param isAtomic the records stand or fall together; others may be split over several batches, in
-///   their order
-/// @param errand done before the request is decided anew; null when there is none
+/// @param records the records to append; if empty, the response is sent as soon as the state that
+///   it is based on is committed
+/// @param response the response to send when the records are committed
+/// @param isAtomic whether the records must be in one batch; otherwise they may be split over
+///   several batches, in order
+/// @param errand an action to run before the request is decided again, or null
 public record Decision<R>(
         List<VersionedRecord> records, R response, boolean isAtomic, @Nullable Errand<R> errand) {
-    /// Something that must be done first, elsewhere than in the metadata records.
+    /// An action that must complete first and is not expressed in metadata records.
     public interface Errand<R> {
-        /// @param epoch in which this node leads
-        /// @param done told once, on any thread: the response when it failed, empty when the
-        ///   request is to be decided anew
+        /// @param epoch the epoch in which this node is the leader
+        /// @param done called once, on any thread: with the error response if the action failed, or
+        ///   empty if the request should be decided again
         void run(int epoch, Consumer<Optional<R>> done);
     }
 
@@ -32,9 +32,9 @@ public record Decision<R>(
         this(records, response, isAtomic, null);
     }
 
-    /// Not decided yet.
+    /// Defers the decision until an action has completed.
     ///
-    /// @param placeholder not given to anyone
+    /// @param placeholder a response that is never sent
     public static <R> Decision<R> after(Errand<R> errand, R placeholder) {
         return new Decision<>(List.of(), placeholder, true, errand);
     }
@@ -47,7 +47,7 @@ public record Decision<R>(
         return new Decision<>(records, response, false);
     }
 
-    /// Nothing changes.
+    /// Returns a decision without records.
     public static <R> Decision<R> answer(R response) {
         return new Decision<>(List.of(), response, true);
     }

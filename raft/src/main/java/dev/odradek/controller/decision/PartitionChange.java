@@ -18,26 +18,26 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
-/// Works out the one record that takes a partition from what it is to what is wanted of it, with
-/// all that follows: a reassignment that thereby completes, a new leader, eligible leader replicas
-/// (KIP-966), the last known leader, bumps of the leader epoch. Source: Kafka 4.3.1
-/// PartitionChangeBuilder.
+/// Builds the single record that moves a partition to a target state, with all consequences: the
+/// completion of a reassignment, a new leader, eligible leader replicas (ELR, KIP-966), the last
+/// known leader, and leader epoch bumps. Source: Kafka 4.3.1 PartitionChangeBuilder.
 public final class PartitionChange {
-    /// How far an election may go.
+    /// The type of leader election.
     public enum Election {
-        /// The preferred replica where it is in sync, even if another one leads well.
+        /// Elects the preferred replica if it is in the ISR, even if the current leader is healthy.
         PREFERRED,
-        /// Any in-sync replica, and only when the leader is lost.
+        /// Elects any in-sync replica, but only if the current leader cannot continue.
         ONLINE,
-        /// As online; when no replica is in sync, any live one, which may lose records.
+        /// Like `ONLINE`, but falls back to any live replica, which may lose records.
         UNCLEAN
     }
 
-    /// What holds for all changes of one partition.
+    /// The constraints on all changes of one partition.
     ///
     /// @param minIsr the effective `min.insync.replicas`
-    /// @param acceptableLeader brokers that are alive and have the replica's directory online
-    /// @param defaultDirectory where a broker puts a replica of which nothing else is known
+    /// @param acceptableLeader matches brokers that are alive and whose directory for the replica
+    ///   is online
+    /// @param defaultDirectory returns a broker's directory for a replica without an assignment
     record Rules(
             MetadataVersion version,
             boolean isElrEnabled,
@@ -100,7 +100,8 @@ public final class PartitionChange {
         return this;
     }
 
-    /// That broker lost what it had: it is neither in sync nor eligible.
+    /// Marks a broker as having shut down uncleanly. It may have lost data, so it belongs in
+    /// neither the ISR nor the ELR.
     PartitionChange uncleanShutdown(int brokerId) {
         uncleanShutdownBroker = brokerId;
         return this;
@@ -111,14 +112,15 @@ public final class PartitionChange {
         return this;
     }
 
-    /// The record, or empty when nothing changes.
+    /// Returns the record, or empty if nothing changes.
     public Optional<VersionedRecord> record() {
         var record = new PartitionChangeRecord().topicId(topicId).partitionId(partitionId);
         completeReassignment();
         populateElr();
         elect(record);
         if (record.leader() == NO_LEADER_CHANGE && !replicas.containsAll(was.replicas())) {
-            // A replica that goes away must not take itself for a member of this epoch.
+            // Bump the leader epoch, so that a removed replica cannot consider itself a member of
+            // the current epoch.
             record.leader(was.leader());
         }
         if (record.isr() != null || (!rules.isElrEnabled() && !isr.isEmpty())) {
@@ -156,8 +158,9 @@ public final class PartitionChange {
                 && record.directories() == null;
     }
 
-    /// A reassignment is done when all added replicas are in sync; one that makes the partition
-    /// narrower also waits for all that stay, so that it never takes in-sync replicas away early.
+    /// Completes a reassignment when all added replicas are in sync. A reassignment that lowers the
+    /// replication factor also waits for all remaining replicas, so that it never removes in-sync
+    /// replicas early.
     private void completeReassignment() {
         if (removing.isEmpty() && adding.isEmpty()) {
             return;
@@ -167,7 +170,7 @@ public final class PartitionChange {
         if (!removing.isEmpty() && (keptIsr.isEmpty() || keptReplicas.isEmpty())) {
             return;
         }
-        // One that took the place of another may remove again what that one added.
+        // A reassignment that replaced another may remove replicas that the earlier one added.
         var added = without(adding, removing);
         boolean narrower = added.size() < without(removing, adding).size();
         if (keptIsr.containsAll(added) && (!narrower || keptIsr.containsAll(keptReplicas))) {
@@ -178,8 +181,8 @@ public final class PartitionChange {
         }
     }
 
-    /// Who leaves the ISR while it is below its minimum has everything committed, and stays
-    /// eligible to lead.
+    /// Updates the ELR. A replica that leaves the ISR while the ISR is below its minimum has all
+    /// committed records, so it stays eligible to lead.
     private void populateElr() {
         if (!rules.isElrEnabled()) {
             return;
@@ -192,9 +195,8 @@ public final class PartitionChange {
         eligible.addAll(was.isr());
         eligible.removeAll(isr);
         eligible.remove(uncleanShutdownBroker);
-        // Who is no replica any more never comes back to lead, and as one of the eligible would
-        // keep
-        // the last known leader from it.
+        // A removed replica can never lead again, and in the ELR it would block the election of the
+        // last known leader.
         eligible.retainAll(replicas);
         elr = List.copyOf(eligible);
     }
@@ -207,7 +209,8 @@ public final class PartitionChange {
         }
         if (elr.contains(leader)) {
             isr = List.of(leader);
-            // When the minimum was lowered meanwhile, the new leader commits alone from now on.
+            // If the minimum has been lowered to 1, the new leader commits on its own from now on,
+            // which invalidates the ELR.
             elr = rules.minIsr() > 1 ? without(elr, isr) : List.of();
         }
         record.leader(leader);
@@ -255,7 +258,8 @@ public final class PartitionChange {
                 && rules.acceptableLeader().test(replica);
     }
 
-    /// Before 3.6-IV0 a leader learned of a smaller ISR only through a new epoch (KAFKA-15021).
+    /// Before 3.6-IV0, a leader learned of an ISR shrink only through a new leader epoch
+    /// (KAFKA-15021).
     private void bumpForOldIsrShrink(PartitionChangeRecord record) {
         var newIsr = record.isr();
         if (rules.version().isLeaderEpochBumpRequiredOnIsrShrink()

@@ -10,37 +10,39 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Finds the partitions that a broker has to do with, so that its coming and going costs as much as
-/// it has, not as much as there is. Kept beside an image and, as that is, never changed: the next
-/// one shares most of it. It names topics, not partitions, which keeps it small.
+/// An index from brokers to the topics that they serve, so that fencing or unfencing a broker costs
+/// time proportional to its own partitions rather than the cluster's. Like the image that it
+/// accompanies, it is immutable and shares most of its structure with its successor. It lists
+/// topics rather than partitions to stay small.
 ///
-/// @param tallies by who asks, then by topic: how many of its partitions answer; none is 0
-/// @param leaderships by broker: how many partitions it leads; none is 0
+/// @param tallies the number of matching partitions, by broker ID or special key and then by topic;
+///   zero counts are omitted
+/// @param leaderships the number of partitions that each broker leads; zero counts are omitted
 public record PartitionIndex(
         PMap<Integer, PMap<Uuid, Integer>> tallies, PMap<Integer, Integer> leaderships) {
     static final PartitionIndex EMPTY =
             new PartitionIndex(HashTreePMap.empty(), HashTreePMap.empty());
 
-    // Broker ids are not negative, so these can stand among them.
+    // Special keys. They cannot collide with broker IDs, which are not negative.
     private static final int LEADERLESS = -1;
     private static final int NOT_PREFERRED = -2;
 
-    /// Topics of which a partition has the broker in its ISR or among its eligible leaders.
+    /// Returns the topics with a partition whose ISR or ELR contains the broker.
     public Set<Uuid> with(int brokerId) {
         return topics(brokerId);
     }
 
-    /// Topics of which a partition has no leader.
+    /// Returns the topics with a leaderless partition.
     public Set<Uuid> leaderless() {
         return topics(LEADERLESS);
     }
 
-    /// Topics of which a partition is not led by its preferred replica.
+    /// Returns the topics with a partition that is not led by its preferred replica.
     public Set<Uuid> notPreferred() {
         return topics(NOT_PREFERRED);
     }
 
-    /// Whether any partition is led by that broker.
+    /// Whether the broker leads any partition.
     public boolean hasLeaderships(int brokerId) {
         return leaderships.containsKey(brokerId);
     }
@@ -50,7 +52,7 @@ public record PartitionIndex(
         return found == null ? Set.of() : found.keySet();
     }
 
-    /// The index after a delta.
+    /// Returns the index with a delta applied.
     PartitionIndex after(TopicsDelta delta) {
         var changes = new Changes();
         for (var topic : delta.deleted()) {
@@ -68,7 +70,7 @@ public record PartitionIndex(
         return changes.apply();
     }
 
-    /// Gathers what changes, so that each entry is written once.
+    /// Accumulates the changes, so that each entry is written once.
     private final class Changes {
         private final Map<Integer, Integer> ofTopic = new HashMap<>();
         private final Map<Integer, Integer> led = new HashMap<>();

@@ -3,8 +3,9 @@ package dev.odradek.controller.decision;
 import dev.odradek.wire.codec.Uuid;
 import java.util.random.RandomGenerator;
 
-/// Makes random ids (RFC 4122, version 4), none of them reserved or beginning with a dash, which
-/// command lines would take for a flag. Source: kafka-clients 4.3.1 Uuid.randomUuid.
+/// Generates random UUIDs (RFC 4122, version 4). They are never reserved values and never start
+/// with a dash, which command lines would parse as a flag. Source: kafka-clients 4.3.1
+/// Uuid.randomUuid.
 public final class Uuids {
     private final RandomGenerator random;
 

@@ -27,16 +27,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides on leaders, in-sync replicas and directories of partitions. Source: Kafka 4.3.1
+/// Manages the leaders, ISRs and directory assignments of partitions. Source: Kafka 4.3.1
 /// ReplicationControlManager.
 public final class PartitionControl {
-    /// Elections in one go when leaders are balanced or leaderless partitions are looked after.
+    /// The maximum number of elections in one run of leader balancing or of the check for
+    /// leaderless partitions.
     static final int ELECTIONS_MAX = 1_000;
 
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
 
-    /// A leader tells who is in sync with it.
+    /// Handles AlterPartition, with which a leader proposes a new ISR.
     public Decision<AlterPartitionResponse> alter(
             ClusterView view, ControllerContext context, AlterPartitionRequest request) {
         var response = new AlterPartitionResponse();
@@ -102,7 +103,7 @@ public final class PartitionControl {
             partition = ImageDelta.changed(partition, changed);
             int leader = changed.leader();
             if (leader != brokerId && leader != PartitionRegistration.NO_LEADER_CHANGE) {
-                // The change completed a reassignment that took the leadership away as well.
+                // The change completed a reassignment that also moved the leadership.
                 return answer.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
             }
         }
@@ -120,7 +121,7 @@ public final class PartitionControl {
             AlterPartitionRequest.PartitionData asked,
             TreeMap<Integer, Long> isr,
             List<Integer> wanted) {
-        // A leader that is ahead of this image has heard of a newer controller.
+        // A leader that is ahead of this image has seen records from a newer controller.
         if (asked.leaderEpoch() > partition.leaderEpoch()
                 || asked.partitionEpoch() > partition.partitionEpoch()) {
             return ErrorCode.NOT_CONTROLLER;
@@ -157,7 +158,7 @@ public final class PartitionControl {
         return ErrorCode.NONE;
     }
 
-    /// A person or a tool wants leaders elected.
+    /// Handles ElectLeaders, an administrative request for preferred or unclean elections.
     public Decision<ElectLeadersResponse> elect(ClusterView view, ElectLeadersRequest request) {
         var response = new ElectLeadersResponse();
         byte type = request.electionType();
@@ -236,7 +237,8 @@ public final class PartitionControl {
         return ApiError.NONE;
     }
 
-    /// Gives leadership back to preferred replicas; the response says whether more is left to do.
+    /// Moves leadership back to preferred replicas. The response indicates whether more work
+    /// remains.
     public Decision<Boolean> balance(ClusterView view) {
         return visit(
                 view,
@@ -249,8 +251,8 @@ public final class PartitionControl {
                                         .record());
     }
 
-    /// Elects leaders for partitions that have none: from outside the ISR where the topic allows
-    /// it; the response says whether more is left to do.
+    /// Elects leaders for leaderless partitions, from outside the ISR if the topic allows unclean
+    /// elections. The response indicates whether more work remains.
     public Decision<Boolean> electMissing(ClusterView view) {
         return visit(
                 view,
@@ -290,7 +292,8 @@ public final class PartitionControl {
         return Decision.of(records, false);
     }
 
-    /// A broker tells in which of its directories replicas are.
+    /// Handles AssignReplicasToDirs, with which a broker reports the log directories of its
+    /// replicas.
     public Decision<AssignReplicasToDirsResponse> assign(
             ClusterView view, AssignReplicasToDirsRequest request) {
         var response = new AssignReplicasToDirsResponse();
@@ -354,7 +357,7 @@ public final class PartitionControl {
         if (!partition.replicas().contains(brokerId)) {
             return ErrorCode.NOT_LEADER_OR_FOLLOWER;
         }
-        // A replica in a directory that is gone leaves the ISR and its leadership in the same
+        // A replica in an offline directory leaves the ISR and loses its leadership in the same
         // change.
         var change =
                 isOffline

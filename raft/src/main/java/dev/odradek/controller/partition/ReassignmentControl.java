@@ -19,10 +19,10 @@ import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides on moving partitions to other brokers, and tells which are on the move. Source: Kafka
-/// 4.3.1 ReplicationControlManager, PartitionReassignmentReplicas, PartitionReassignmentRevert.
+/// Manages and lists partition reassignments. Source: Kafka 4.3.1 ReplicationControlManager,
+/// PartitionReassignmentReplicas, PartitionReassignmentRevert.
 public final class ReassignmentControl {
-    /// Begins, changes or cancels reassignments; each partition stands or falls by itself.
+    /// Starts, changes or cancels reassignments. Each partition succeeds or fails independently.
     public Decision<AlterPartitionReassignmentsResponse> alter(
             ClusterView view, AlterPartitionReassignmentsRequest request) {
         var response =
@@ -108,8 +108,9 @@ public final class ReassignmentControl {
         var removing = minus(partition.replicas(), wanted);
         var replicas = new ArrayList<>(wanted);
         replicas.addAll(removing);
-        // Where a reassignment is under way already, the replicas it began with are what a
-        // cancellation returns to (KIP-455). Kafka's controller forgets them, and may never end.
+        // If a reassignment is already in progress, a cancellation must still return to the
+        // original replicas (KIP-455). Kafka's controller loses track of them, and its reassignment
+        // may never complete.
         var original = minus(partition.replicas(), partition.addingReplicas());
         var adding = minus(replicas, original);
         view.change(topic, id, partition)
@@ -162,7 +163,7 @@ public final class ReassignmentControl {
         return ApiError.NONE;
     }
 
-    /// The partitions that are on the move, of the topics asked for or of all.
+    /// Lists the ongoing reassignments of the requested topics, or of all topics.
     public static ListPartitionReassignmentsResponse list(
             ClusterImage image, ListPartitionReassignmentsRequest request) {
         var response = new ListPartitionReassignmentsResponse().errorMessage(null);

@@ -6,12 +6,12 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// Checks replica lists that a person gave. Source: Kafka 4.3.2
+/// Validates manual replica assignments. Source: Kafka 4.3.2
 /// ReplicationControlManager.validateManualPartitionAssignment.
 public final class ReplicaAssignments {
     private ReplicaAssignments() {}
 
-    /// @param factor the replication factor that it must have; -1 for any
+    /// @param factor the required replication factor, or -1 for any
     public static ApiError check(ClusterImage image, List<Integer> replicas, int factor) {
         if (replicas.isEmpty()) {
             return fault("The manual partition assignment includes an empty replica list.");

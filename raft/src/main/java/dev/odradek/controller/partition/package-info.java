@@ -1,6 +1,6 @@
 /// Changes of existing partitions. [PartitionControl] handles ISR changes, leader elections and
 /// directory assignments; [ReassignmentControl] starts, cancels and lists reassignments.
-/// [ReplicaAssignments] validates manual replica lists, also those of new topics.
+/// [ReplicaAssignments] validates manual replica lists, including those of new topics.
 ///
 /// Threads: the controller's queue.
 @NullMarked

@@ -35,10 +35,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// Decides on the access control list, and describes it. Source: Kafka 4.3.1 AclApis and
-/// AclControlManager.
+/// Creates, deletes and describes ACLs. Source: Kafka 4.3.1 AclApis and AclControlManager.
 public final class AclControl {
-    /// Entries that one request may delete.
+    /// The maximum number of ACLs that one request may delete.
     private static final int DELETIONS_MAX = 10_000;
 
     private final Uuids uuids;
@@ -47,7 +46,7 @@ public final class AclControl {
         uuids = new Uuids(random);
     }
 
-    /// Adds entries; each stands or falls by itself. Those that are there already stay.
+    /// Creates ACLs. Each succeeds or fails independently, and an existing ACL is left unchanged.
     public Decision<CreateAclsResponse> create(ClusterView view, CreateAclsRequest request) {
         var known = new HashSet<>(view.image().acls().values());
         var records = new ArrayList<VersionedRecord>();
@@ -112,7 +111,7 @@ public final class AclControl {
         return new ApiError(ErrorCode.INVALID_REQUEST, message);
     }
 
-    /// Deletes what the filters pick, all of it or nothing.
+    /// Atomically deletes the ACLs that match the filters.
     public Decision<DeleteAclsResponse> delete(ClusterView view, DeleteAclsRequest request) {
         Set<Uuid> deleted = new LinkedHashSet<>();
         var response = new DeleteAclsResponse();
@@ -179,7 +178,7 @@ public final class AclControl {
         return response;
     }
 
-    /// Describes the entries that a filter picks, by resource.
+    /// Describes the ACLs that match a filter, grouped by resource.
     public static DescribeAclsResponse describe(ClusterImage image, DescribeAclsRequest request) {
         var filter =
                 AclFilter.of(

@@ -7,10 +7,10 @@ import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/// Picks entries of the access control list; ANY and null pick all. Source: kafka-clients 4.3.1
+/// A filter for ACLs, in which ANY and null match everything. Source: kafka-clients 4.3.1
 /// ResourcePatternFilter, AccessControlEntryFilter.
 ///
-/// @param patternType MATCH picks what applies to a resource of that name
+/// @param patternType MATCH selects all ACLs that apply to a resource with the given name
 record AclFilter(
         ResourceType resourceType,
         @Nullable String resourceName,
@@ -20,7 +20,7 @@ record AclFilter(
         AclOperation operation,
         PermissionType permissionType) {
 
-    /// The filter of a request, which has the numbers of the enums.
+    /// Creates a filter from the enum codes in a request.
     static AclFilter of(
             byte resourceType,
             @Nullable String resourceName,
@@ -39,7 +39,7 @@ record AclFilter(
                 PermissionType.of(permissionType));
     }
 
-    /// Why it can pick nothing, in Kafka's words; null when it can.
+    /// Returns Kafka's error message if the filter is invalid, otherwise null.
     @Nullable String fault() {
         if (resourceType == ResourceType.UNKNOWN || patternType == PatternType.UNKNOWN) {
             return "Unknown patternFilter.";

@@ -22,12 +22,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
 
-/// Decides on SCRAM credentials (RFC 5802), and describes them without their secrets. Source: Kafka
+/// Alters SCRAM credentials (RFC 5802), and describes them without their secrets. Source: Kafka
 /// 4.3.1 ScramControlManager and ScramImage.
 public final class ScramControl {
     public ScramControl() {}
 
-    /// Sets and removes credentials; each user stands or falls by itself.
+    /// Upserts and deletes credentials. Each user succeeds or fails independently.
     public Decision<AlterUserScramCredentialsResponse> alter(
             ClusterView view, AlterUserScramCredentialsRequest request) {
         boolean isSupported = view.version().isScramSupported();
@@ -146,7 +146,7 @@ public final class ScramControl {
                 .toRecord(new ScramKey(upsertion.name(), upsertion.mechanism()));
     }
 
-    /// Describes the users asked for, or all.
+    /// Describes the credentials of the requested users, or of all users.
     public static DescribeUserScramCredentialsResponse describe(
             ClusterImage image, DescribeUserScramCredentialsRequest request) {
         var counts = new TreeMap<String, Integer>();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides on delegation tokens: who has one, and how long. Times are ms since the epoch.
+/// Creates, renews and expires delegation tokens. Times are in milliseconds since the epoch.
 ///
 /// Source: KIP-48, KIP-373; Kafka 4.3.1 DelegationTokenControlManager.
 public final class TokenControl {
@@ -34,7 +34,7 @@ public final class TokenControl {
     /// The only type of principal that may renew tokens.
     private static final String USER = "User";
 
-    /// Tokens removed in one go.
+    /// The maximum number of expired tokens removed in one run.
     private static final int REMOVALS_MAX = 1_000;
 
     private final TokenSettings settings;
@@ -48,9 +48,9 @@ public final class TokenControl {
         this.index = secret == null ? null : new TokenIndex(secret);
     }
 
-    /// The user for whom a token is asked for: the one who asks, if he names nobody.
+    /// Returns the owner of the requested token, which defaults to the requester.
     ///
-    /// @return null when he names one without a type
+    /// @return null if the request names an owner without a principal type
     public static @Nullable Principal owner(
             CreateDelegationTokenRequest request, Principal requester) {
         String name = request.ownerPrincipalName();
@@ -61,9 +61,9 @@ public final class TokenControl {
         return type == null ? null : new Principal(type, name);
     }
 
-    /// The answer to one who gets no token.
+    /// Returns the error response for a rejected request.
     ///
-    /// @param version of the answer
+    /// @param version the version of the response
     public static CreateDelegationTokenResponse refused(
             CreateDelegationTokenRequest request,
             Principal requester,
@@ -89,7 +89,7 @@ public final class TokenControl {
                         .tokenRequesterPrincipalName(requester.name());
     }
 
-    /// Makes a token. Whether the requester may have one for its owner was checked before.
+    /// Creates a token. The requester has already been authorized to create it for its owner.
     public Decision<CreateDelegationTokenResponse> create(
             ClusterView view,
             ControllerContext from,
@@ -135,7 +135,7 @@ public final class TokenControl {
                         .maxTimestampMs(maxMs));
     }
 
-    /// Has a token last longer, or end sooner.
+    /// Renews a token, which may move its expiry time later or earlier.
     public Decision<RenewDelegationTokenResponse> renew(
             ClusterView view,
             ControllerContext from,
@@ -163,7 +163,8 @@ public final class TokenControl {
                 List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
     }
 
-    /// Sets when a token ends; below 0 it ends at once, and is removed.
+    /// Sets the expiry time of a token. A negative period expires and removes the token
+    /// immediately.
     public Decision<ExpireDelegationTokenResponse> expire(
             ClusterView view,
             ControllerContext from,
@@ -193,9 +194,9 @@ public final class TokenControl {
                 List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
     }
 
-    /// Removes tokens that have expired.
+    /// Removes expired tokens.
     ///
-    /// @return whether there may be more
+    /// @return a decision whose response indicates whether more may remain
     public Decision<Boolean> removeExpired(ClusterView view, long nowMs) {
         var removals = new ArrayList<VersionedRecord>();
         for (DelegationToken token : view.image().tokens().values()) {
@@ -203,7 +204,10 @@ public final class TokenControl {
                 return Decision.of(removals, true);
             }
             if (token.isExpired(nowMs)) {
-                LOG.info("Delegation token {} of {} has expired", token.tokenId(), token.owner());
+                LOG.info(
+                        "Removing expired delegation token {} of owner {}",
+                        token.tokenId(),
+                        token.owner());
                 removals.add(removal(token));
             }
         }
@@ -217,7 +221,8 @@ public final class TokenControl {
         return index == null ? null : index.find(view.image(), hmac);
     }
 
-    /// Why there are no tokens in this cluster; [ErrorCode#NONE] when there are.
+    /// Returns the error that explains why tokens are unavailable in this cluster, or
+    /// [ErrorCode#NONE].
     private ErrorCode check(ClusterView view) {
         if (index == null) {
             return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
@@ -227,7 +232,8 @@ public final class TokenControl {
                 : ErrorCode.UNSUPPORTED_VERSION;
     }
 
-    /// What was asked for, but no more than the node's setting, which also holds when nothing was.
+    /// Returns the requested duration capped at the node's setting, or the setting if no duration
+    /// was requested.
     private static long atMost(long askedMs, long settingMs) {
         return askedMs > 0 ? Math.min(askedMs, settingMs) : settingMs;
     }

@@ -9,20 +9,20 @@ import java.util.HashSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the delegation token of an HMAC, which names it in requests. The HMAC of an id is always
-/// the same, so that what is known here holds for every image.
+/// Finds a delegation token by its HMAC, which identifies it in requests. The HMAC of a token ID
+/// never changes, so the entries are valid for every image.
 final class TokenIndex {
     private final TokenSecret secret;
     private Map<ByteBuffer, String> ids = new HashMap<>();
 
-    /// The tokens that were looked at last.
+    /// The tokens at the last update.
     private @Nullable Map<String, DelegationToken> seen;
 
     TokenIndex(TokenSecret secret) {
         this.secret = secret;
     }
 
-    /// Null when there is no such token.
+    /// Returns the token with this HMAC, or null if it does not exist.
     @Nullable DelegationToken find(ClusterImage image, byte[] hmac) {
         var key = ByteBuffer.wrap(hmac);
         String id = ids.get(key);
@@ -33,8 +33,9 @@ final class TokenIndex {
         return id == null ? null : image.tokens().get(id);
     }
 
-    /// Takes in the tokens that are new, and forgets those that are gone.
-    @SuppressWarnings("ReferenceEquality") // a persistent map: another one is another object
+    /// Indexes new tokens and drops removed ones.
+    @SuppressWarnings(
+            "ReferenceEquality") // The map is persistent, so every change produces a new object.
     void follow(ClusterImage image) {
         Map<String, DelegationToken> tokens = image.tokens();
         if (tokens == seen) {

@@ -3,14 +3,14 @@ package dev.odradek.controller.spi;
 import dev.odradek.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// How one part of a request went.
+/// The result of one part of a request.
 ///
-/// @param message for people; null where Kafka gives none
+/// @param message the human-readable message; null where Kafka returns none
 public record ApiError(ErrorCode code, @Nullable String message) {
-    /// It went well.
+    /// Success.
     public static final ApiError NONE = new ApiError(ErrorCode.NONE, null);
 
-    /// With Kafka's standard text for the code.
+    /// Returns an error with Kafka's standard message for the code.
     public static ApiError of(ErrorCode code) {
         return new ApiError(code, code.message());
     }

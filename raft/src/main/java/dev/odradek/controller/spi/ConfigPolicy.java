@@ -4,17 +4,17 @@ import dev.odradek.metadata.ConfigResource;
 import java.util.Map;
 import java.util.Optional;
 
-/// A rule of the user's own for changes of configs, those of new topics among them. It is asked
-/// about changes with which nothing else is wrong, also when the client only wants to know whether
-/// it could make them. Source: Kafka AlterConfigPolicy.
+/// A custom policy for config changes, including the configs of new topics. It is called for
+/// changes that passed all other checks, even for validate-only requests. Source: Kafka
+/// AlterConfigPolicy.
 @FunctionalInterface
 public interface ConfigPolicy {
-    /// Refuses nothing.
+    /// Allows every change.
     ConfigPolicy NONE = (_, _) -> ApiError.NONE;
 
-    /// Called on the controller's queue; throws nothing.
+    /// Called on the controller's queue. Must not throw.
     ///
-    /// @param changes new values; empty for one that is deleted
-    /// @return [ApiError#NONE] when the resource may be changed
+    /// @param changes the new values; an empty value means that the key is deleted
+    /// @return [ApiError#NONE] if the change is allowed
     ApiError check(ConfigResource resource, Map<String, Optional<String>> changes);
 }

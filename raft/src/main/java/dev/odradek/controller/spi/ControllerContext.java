@@ -2,14 +2,15 @@ package dev.odradek.controller.spi;
 
 import dev.odradek.wire.Principal;
 
-/// What a decision needs to know about how a request came.
+/// The origin of a controller request.
 ///
 /// @param apiVersion the request's version
-/// @param principal who asks
-/// @param clientId the client's name for itself; empty when it gave none
-/// @param isForwarded a broker passed it on, and has checked what only it can check
-/// @param isLocal it was asked within this process, so that a broker with this node's id is this
-///   very process, and an earlier one with that id is dead
+/// @param principal the requesting principal
+/// @param clientId the client ID; empty if the client sent none
+/// @param isForwarded whether a broker forwarded the request, after the checks that only a broker
+///   can make
+/// @param isLocal whether the request came from this process, so that a broker with this node's ID
+///   is this process, and any earlier one with that ID has exited
 public record ControllerContext(
         short apiVersion,
         Principal principal,
@@ -17,7 +18,7 @@ public record ControllerContext(
         boolean isForwarded,
         boolean isLocal) {
 
-    /// A request that this process makes of itself.
+    /// Returns the context of a request that this process sends to itself.
     public static ControllerContext local(int apiVersion) {
         return new ControllerContext((short) apiVersion, Principal.ANONYMOUS, "", true, true);
     }

@@ -4,21 +4,22 @@ import dev.odradek.metadata.VersionRange;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// What the node's own configuration tells the controller.
+/// The controller's settings from the node's static configuration.
 ///
 /// @param defaultPartitions `num.partitions`
 /// @param defaultReplicationFactor `default.replication.factor`
 /// @param deleteTopicEnable `delete.topic.enable`
 /// @param sessionTimeoutMs `broker.session.timeout.ms`
-/// @param maxIdleIntervalMs `metadata.max.idle.interval.ms`, 0 for never
-/// @param leaderImbalanceCheckMs `leader.imbalance.check.interval.seconds` as ms; 0 when
+/// @param maxIdleIntervalMs `metadata.max.idle.interval.ms`; 0 disables no-op records
+/// @param leaderImbalanceCheckMs `leader.imbalance.check.interval.seconds` in milliseconds; 0 if
 ///   `auto.leader.rebalance.enable` is false
 /// @param uncleanElectionCheckMs `unclean.leader.election.interval.ms`
 /// @param snapshotAfterBytes `metadata.log.max.record.bytes.between.snapshots`
-/// @param snapshotAfterMs `metadata.log.max.snapshot.interval.ms`, 0 for never by age
-/// @param supportedFeatures what this node supports, `metadata.version` included
-/// @param isValidIp whether a client quota may be for that IP address or host
-/// @param tokens what holds for delegation tokens
+/// @param snapshotAfterMs `metadata.log.max.snapshot.interval.ms`; 0 disables time-based snapshots
+/// @param supportedFeatures the feature ranges that this node supports, including
+///   `metadata.version`
+/// @param isValidIp tests whether an IP address or host name is valid in a client quota
+/// @param tokens the delegation token settings
 /// @param topicPolicy `create.topic.policy.class.name`
 /// @param configPolicy `alter.config.policy.class.name`
 public record ControllerSettings(

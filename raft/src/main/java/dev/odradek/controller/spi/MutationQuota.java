@@ -1,8 +1,8 @@
 package dev.odradek.controller.spi;
 
-/// What one request may change of the cluster's partitions.
+/// The controller mutation quota of one request.
 public interface MutationQuota {
-    /// Everything.
+    /// A quota without a limit.
     MutationQuota UNLIMITED =
             new MutationQuota() {
                 @Override
@@ -16,11 +16,11 @@ public interface MutationQuota {
                 }
             };
 
-    /// Counts partitions that are about to be created or deleted.
+    /// Records partitions that are about to be created or deleted.
     ///
-    /// @return THROTTLING_QUOTA_EXCEEDED when they must not be
+    /// @return THROTTLING_QUOTA_EXCEEDED if the quota does not allow them
     ApiError take(int partitions);
 
-    /// How long the client has to wait for what it has done or was refused.
+    /// Returns the client's throttle time for its accepted and rejected mutations.
     int throttleTimeMs();
 }

@@ -1,15 +1,15 @@
 package dev.odradek.controller.spi;
 
-/// How many partitions clients may create and delete: their `controller_mutation_rate`. Source:
-/// KIP-599.
+/// The `controller_mutation_rate` quotas, which limit how fast clients may create and delete
+/// partitions. Source: KIP-599.
 public interface MutationQuotas {
-    /// Nobody is limited.
+    /// Limits no client.
     MutationQuotas NONE = (_, _) -> MutationQuota.UNLIMITED;
 
-    /// What one request may do.
+    /// Returns the quota of one request.
     ///
-    /// @param context who asks
-    /// @param refusalSince version of the request from which on clients know that they can be
-    ///   refused; older ones get what they ask for, and have to wait afterwards
+    /// @param context identifies the client
+    /// @param refusalSince the first request version whose clients can handle a rejection; older
+    ///   requests are accepted and throttled afterwards
     MutationQuota of(ControllerContext context, int refusalSince);
 }

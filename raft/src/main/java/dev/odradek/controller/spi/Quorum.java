@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// What the controller needs of the metadata quorum. Any thread.
+/// The operations of the metadata quorum that the controller needs. Thread-safe.
 public interface Quorum extends MetadataAppender {
     /// The offset that the next appended record gets.
     long nextAppendOffset();
@@ -17,14 +17,14 @@ public interface Quorum extends MetadataAppender {
     /// The finalized `kraft.version`.
     short kraftVersion();
 
-    /// Finalizes a higher `kraft.version`, which the quorum keeps in records of its own.
+    /// Finalizes a higher `kraft.version`, which the quorum stores in its own control records.
     ///
-    /// @param epoch in which the caller was told that this node leads
-    /// @param done told once, on any thread: [ApiError#NONE] when it is committed and
-    ///   [#kraftVersion()] says so
+    /// @param epoch the epoch in which the caller was notified that this node is the leader
+    /// @param done called once, on any thread; with [ApiError#NONE] when the upgrade is committed
+    ///   and visible in [#kraftVersion()]
     void upgradeKraftVersion(int epoch, short version, Consumer<ApiError> done);
 
-    /// The node ids of the voters.
+    /// The node IDs of the voters.
     Set<Integer> voterIds();
 
     /// Writes a snapshot, as [MetadataQuorum#writeSnapshot] does.
@@ -44,7 +44,7 @@ public interface Quorum extends MetadataAppender {
                 onDone);
     }
 
-    /// The quorum that this node is part of.
+    /// Adapts the quorum that this node belongs to.
     static Quorum of(MetadataQuorum quorum) {
         return new Quorum() {
             @Override

@@ -3,18 +3,18 @@ package dev.odradek.controller.spi;
 import java.util.List;
 import java.util.Map;
 
-/// A rule of the user's own for new topics. It is asked about those with which nothing else is
-/// wrong, also when the client only wants to know whether it could create them. Source: Kafka
-/// CreateTopicPolicy.
+/// A custom policy for new topics. It is called for topics that passed all other checks, even for
+/// validate-only requests. Source: Kafka CreateTopicPolicy.
 @FunctionalInterface
 public interface TopicPolicy {
-    /// Refuses nothing.
+    /// Allows every topic.
     TopicPolicy NONE = _ -> ApiError.NONE;
 
-    /// A topic that could be created.
+    /// A topic that is about to be created.
     ///
-    /// @param assignments the brokers of each partition where the client chose them, else empty
-    /// @param configs those that the client gave
+    /// @param assignments the replicas of each partition if the client assigned them, otherwise
+    ///   empty
+    /// @param configs the configs that the client specified
     record NewTopic(
             String name,
             int partitions,
@@ -22,8 +22,8 @@ public interface TopicPolicy {
             Map<Integer, List<Integer>> assignments,
             Map<String, String> configs) {}
 
-    /// Called on the controller's queue; throws nothing.
+    /// Called on the controller's queue. Must not throw.
     ///
-    /// @return [ApiError#NONE] when the topic may be created
+    /// @return [ApiError#NONE] if the topic may be created
     ApiError check(NewTopic topic);
 }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Chooses brokers for new partitions. Leaders go round the racks, and within a rack round its
-/// brokers, from a random start; the other replicas of a partition follow on the racks after the
-/// leader's, so that as many racks as possible hold one; live brokers come before fenced ones, and
-/// a fenced one never leads. Source of the effect: Kafka 4.3.1 StripedReplicaPlacer.
+/// Chooses brokers for new partitions. Leaders are assigned round-robin across racks, and across
+/// the brokers within a rack, from a random start. The other replicas go to the following racks, so
+/// that a partition spans as many racks as possible. Unfenced brokers are preferred, and a fenced
+/// broker is never the leader. Source of the behavior: Kafka 4.3.1 StripedReplicaPlacer.
 final class ReplicaPlacer {
     private final RandomGenerator random;
 
@@ -19,9 +19,9 @@ final class ReplicaPlacer {
         this.random = random;
     }
 
-    /// Where the partitions go, or why they cannot.
+    /// The replica assignment, or the reason why none is possible.
     sealed interface Placement {
-        /// @param replicas per partition, the leader first
+        /// @param replicas the replicas of each partition, leader first
         record Placed(List<List<Integer>> replicas) implements Placement {}
 
         record Impossible(String why) implements Placement {}
@@ -30,7 +30,7 @@ final class ReplicaPlacer {
     /// Places `partitionCount` partitions on brokers that are not shutting down and have a
     /// directory for new replicas. A broker that has stopped counts like any fenced broker.
     ///
-    /// @param replicationFactor may be nonsense
+    /// @param replicationFactor not yet validated
     Placement place(
             Collection<BrokerRegistration> brokers, int partitionCount, int replicationFactor) {
         var usable =
@@ -65,7 +65,7 @@ final class ReplicaPlacer {
         return new Placement.Placed(placed);
     }
 
-    /// A ring of brokers: each round starts one further than the one before.
+    /// A ring of brokers in which each round starts one position after the previous one.
     private final class Ring {
         final List<Integer> brokers = new ArrayList<>();
         int start;
@@ -80,7 +80,7 @@ final class ReplicaPlacer {
             start = brokers.isEmpty() ? 0 : (start + 1) % brokers.size();
         }
 
-        /// The next one of this round, or -1.
+        /// Returns the next broker of this round, or -1 if the round is exhausted.
         int next() {
             if (taken == brokers.size()) {
                 return -1;
@@ -94,7 +94,7 @@ final class ReplicaPlacer {
         final Ring fenced = new Ring();
         boolean isResting = true;
 
-        /// @param mayBeFenced whether a fenced broker will do when no live one is left
+        /// @param mayBeFenced whether to fall back to a fenced broker if no unfenced one is left
         int next(boolean mayBeFenced) {
             isResting = false;
             int broker = live.next();
@@ -138,7 +138,7 @@ final class ReplicaPlacer {
         }
 
         List<Integer> next(int replicationFactor) {
-            // After as many partitions as there are leaders the pattern would repeat.
+            // The pattern would repeat after as many partitions as there are unfenced brokers.
             if (sinceShuffle == liveCount && liveCount > 1) {
                 Collections.shuffle(racks, java.util.Random.from(random));
                 for (var rack : racks) {

@@ -38,13 +38,14 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/// Decides on the life of topics: creation, growth, deletion. Source: Kafka 4.3.1
-/// ReplicationControlManager and ControllerApis.
+/// Creates topics and adds partitions to them. Source: Kafka 4.3.1 ReplicationControlManager and
+/// ControllerApis.
 public final class TopicControl {
-    /// Most partitions that one CreateTopics or CreatePartitions request may create.
+    /// The maximum number of partitions that one CreateTopics or CreatePartitions request may
+    /// create.
     private static final int PARTITIONS_PER_REQUEST_MAX = 10_000;
 
-    // From these versions on clients can be told that their quota is used up. Source: KIP-599.
+    // The first request versions that support THROTTLING_QUOTA_EXCEEDED. Source: KIP-599.
     private static final int CREATION_REFUSED_SINCE = 6;
     private static final int GROWTH_REFUSED_SINCE = 3;
 
@@ -68,7 +69,7 @@ public final class TopicControl {
         this.uuids = new Uuids(random);
     }
 
-    /// Creates what can be created of the request; each topic stands or falls by itself.
+    /// Creates the requested topics. Each topic succeeds or fails independently.
     public Decision<CreateTopicsResponse> create(
             ClusterView view, ControllerContext context, CreateTopicsRequest request) {
         var response = new CreateTopicsResponse();
@@ -129,7 +130,7 @@ public final class TopicControl {
                 .errorMessage(error.message());
     }
 
-    /// Names that come more than once, each once.
+    /// Returns the distinct names that occur more than once.
     private static Collection<String> duplicates(List<String> names) {
         var seen = new HashSet<String>();
         var twice = new java.util.LinkedHashSet<String>();
@@ -238,7 +239,7 @@ public final class TopicControl {
         return ApiError.NONE;
     }
 
-    /// The brokers that the client chose for each partition, if it did.
+    /// Returns the client's manual assignment by partition, which may be empty.
     private static Map<Integer, List<Integer>> chosen(CreatableTopic topic) {
         return topic.assignments().stream()
                 .collect(
@@ -373,7 +374,7 @@ public final class TopicControl {
         return ApiError.NONE;
     }
 
-    /// A new partition on these replicas, or empty when none of them is alive.
+    /// Returns a new partition on these replicas, or empty if none of them is active.
     private static Optional<PartitionRegistration> fresh(ClusterView view, List<Integer> replicas) {
         var isr = replicas.stream().filter(view::isActive).toList();
         if (isr.isEmpty()) {
@@ -394,7 +395,7 @@ public final class TopicControl {
                         List.of()));
     }
 
-    /// Adds partitions; each topic stands or falls by itself.
+    /// Adds partitions. Each topic succeeds or fails independently.
     public Decision<CreatePartitionsResponse> grow(
             ClusterView view, ControllerContext context, CreatePartitionsRequest request) {
         var response = new CreatePartitionsResponse();

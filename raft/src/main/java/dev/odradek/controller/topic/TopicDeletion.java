@@ -22,13 +22,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides on the deletion of topics, by name and by id. Source: Kafka 4.3.1
-/// ControllerApis.deleteTopics.
+/// Deletes topics by name or by ID. Source: Kafka 4.3.1 ControllerApis.deleteTopics.
 public final class TopicDeletion {
-    /// The first version that can say that deletion is switched off.
+    /// The first request version that supports TOPIC_DELETION_DISABLED.
     private static final int CAN_SAY_DISABLED = 3;
 
-    /// From this version on clients can be told that their quota is used up. Source: KIP-599.
+    /// The first request version that supports THROTTLING_QUOTA_EXCEEDED. Source: KIP-599.
     private static final int REFUSED_SINCE = 5;
 
     private final ControllerSettings settings;
@@ -39,7 +38,8 @@ public final class TopicDeletion {
         this.quotas = quotas;
     }
 
-    /// Each topic stands or falls by itself; one that is asked for twice falls.
+    /// Deletes the requested topics. Each topic succeeds or fails independently, and a topic that
+    /// is listed twice fails.
     public Decision<DeleteTopicsResponse> delete(
             ClusterView view, ControllerContext context, DeleteTopicsRequest request) {
         if (!settings.deleteTopicEnable()) {
@@ -122,7 +122,7 @@ public final class TopicDeletion {
         return Decision.atomic(records, response);
     }
 
-    /// What was asked for once, and what more than once.
+    /// Separates the values that were requested once from the duplicates.
     private static final class Asked<T> {
         final Set<T> once = new LinkedHashSet<>();
         final Set<T> twice = new LinkedHashSet<>();

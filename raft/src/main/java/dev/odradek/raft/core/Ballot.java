@@ -4,13 +4,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The votes of one election, or of one pre-vote, by node id.
+/// The votes of one election or pre-vote, by node ID.
 final class Ballot {
     private final SortedSet<Integer> voters;
     private final Set<Integer> granted = new TreeSet<>();
     private final Set<Integer> rejected = new TreeSet<>();
 
-    /// @param self votes for itself, if it is a voter
+    /// @param self the local node, which votes for itself if it is a voter
     Ballot(VoterSet voters, int self) {
         this.voters = new TreeSet<>(voters.ids());
         count(self, true);
@@ -27,7 +27,7 @@ final class Ballot {
         return granted.size() > voters.size() / 2;
     }
 
-    /// Whether those who have not answered cannot turn it any more.
+    /// Whether the outstanding votes can no longer produce a majority.
     boolean isLost() {
         return voters.size() - rejected.size() < voters.size() / 2 + 1;
     }

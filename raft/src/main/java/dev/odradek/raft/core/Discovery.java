@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out who leads: any voter and any bootstrap server can say. One is asked at a time, each in
-/// its turn, so that silent ones do not keep it from those that answer. The question is a fetch, as
-/// Kafka's is.
+/// Discovers the leader by querying voters and bootstrap servers. They are queried one at a time in
+/// round-robin order, so that unresponsive nodes do not prevent reaching the others. As in Kafka,
+/// the query is a Fetch request.
 final class Discovery {
-    /// Node id that the first bootstrap server is asked under, since its own is not known; each
-    /// further one has the next lower. Source: Kafka class KafkaRaftClient.
+    /// The placeholder node ID of the first bootstrap server, whose real ID is unknown. Each
+    /// further server gets the next lower ID. Source: Kafka class KafkaRaftClient.
     static final int FIRST_BOOTSTRAP_ID = -2;
 
     private final VoterNode local;
@@ -70,7 +70,7 @@ final class Discovery {
         }
     }
 
-    /// When [#ask] may do something again.
+    /// Returns the next time at which [#ask] may send a request.
     long nextMs() {
         Integer source = asked;
         if (source != null && isWaiting()) {

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the driver does for the core, in the order given and before the next event. An election is
-/// persisted before anything that was decided by it leaves the node.
+/// An action that the driver performs for the core, in the given order and before the next event.
+/// The election state is persisted before any message that depends on it is sent.
 public sealed interface Effect {
     /// Makes the election state durable.
     ///
-    /// @param kraftVersion decides the file's version
+    /// @param kraftVersion determines the version of the file format
     record PersistElection(ElectionState state, short kraftVersion) implements Effect {}
 
-    /// Appends the control batch that begins an epoch: a LeaderChangeMessage, and where `voters` is
-    /// not null `kraft.version` and the voters.
+    /// Appends the control batch that begins an epoch: a LeaderChangeMessage and, if `voters` is
+    /// not null, `kraft.version` and the voters.
     record AppendEpochStart(
             int epoch,
             int leaderId,
@@ -26,65 +26,68 @@ public sealed interface Effect {
             @Nullable VoterSet voters)
             implements Effect {}
 
-    /// Appends a changed voter set; answered by [RaftEvent.VotersRead].
+    /// Appends a changed voter set. The driver confirms with [RaftEvent.VotersRead].
     record AppendVoters(VoterSet voters) implements Effect {}
 
-    /// Appends a raised `kraft.version` and the voters in one batch; answered by
+    /// Appends an upgraded `kraft.version` and the voters in one batch. The driver confirms with
     /// [RaftEvent.KraftVersionRead] and [RaftEvent.VotersRead].
     record AppendKraftVersion(short version, VoterSet voters) implements Effect {}
 
-    /// Appends what the leader sent, as it is.
+    /// Appends the records fetched from the leader, unchanged.
     record AppendFetched(RecordBytes records) implements Effect {}
 
-    /// Makes the log durable; answered by [RaftEvent.Flushed].
+    /// Flushes the log. The driver confirms with [RaftEvent.Flushed].
     record Flush() implements Effect {}
 
-    /// Cuts the log back to `endOffset`.
+    /// Truncates the log to `endOffset`.
     record Truncate(long endOffset) implements Effect {}
 
-    /// Everything before `offset` is committed.
+    /// Advances the high watermark: all records before `offset` are committed.
     record MoveHighWatermark(long offset) implements Effect {}
 
-    /// The leader as this node knows it changed.
+    /// Reports a change of the leader that this node knows.
     ///
-    /// @param endpoints where it listens; empty when that is not known
-    /// @param epochStartOffset where its epoch begins if this node leads, else -1
+    /// @param endpoints the leader's endpoints; empty if unknown
+    /// @param epochStartOffset the start offset of the epoch if this node is the leader, otherwise
+    ///   -1
     record ChangeLeader(
             int leaderId, int epoch, List<QuorumEndpoint> endpoints, long epochStartOffset)
             implements Effect {}
 
-    /// Answers a request.
+    /// Sends the response to a request.
     record Answer(long replyTo, Reply reply) implements Effect {}
 
     /// Sends a request to a replica.
     ///
-    /// @param number comes back with the answer or the failure
+    /// @param number the request number, which is returned with the response or the failure
     record Send(int to, List<QuorumEndpoint> endpoints, long number, Request request)
             implements Effect {}
 
-    /// Throws away a half-fetched snapshot, if there is one, and begins to store another.
+    /// Starts downloading a snapshot, and discards any partial download.
     record BeginDownload(OffsetAndEpoch id) implements Effect {}
 
     /// Stores the bytes of the snapshot at `position`.
     record StoreDownload(OffsetAndEpoch id, long position, RecordBytes bytes) implements Effect {}
 
-    /// The snapshot is whole: it takes the log's place, which is then empty from its end on.
+    /// Completes the download. The snapshot replaces the log, which restarts empty at the
+    /// snapshot's end offset.
     record FinishDownload(OffsetAndEpoch id) implements Effect {}
 
-    /// The answer to a request. The driver adds leader and epoch.
+    /// The response to a request. The driver adds the leader and the epoch.
     sealed interface Reply {
-        /// Any request, with a code other than NONE.
+        /// An error response to any request. The code is not NONE.
         record Refused(ErrorCode error) implements Reply {}
 
-        /// A voter change, with a code other than NONE and the reason.
+        /// An error response to a voter change, with a message. The code is not NONE.
         record Declined(ErrorCode error, String why) implements Reply {}
 
-        /// BeginQuorumEpoch, EndQuorumEpoch or a voter change.
+        /// A successful response to BeginQuorumEpoch, EndQuorumEpoch or a voter change.
         record Accepted() implements Reply {}
 
         record Voted(boolean granted) implements Reply {}
 
-        /// Fetch: read from `offset` to the end of the log, at most about `bytesMax`.
+        /// A Fetch response with the records from `offset` to the log end, limited to about
+        /// `bytesMax`.
         ///
         /// @param highWatermark -1 while the leader does not know it
         record Read(long offset, int bytesMax, long highWatermark) implements Reply {}
@@ -95,7 +98,7 @@ public sealed interface Effect {
 
         record Snapshot(OffsetAndEpoch id, long highWatermark) implements Reply {}
 
-        /// FetchSnapshot: the bytes from `position` on.
+        /// A FetchSnapshot response with the bytes from `position` on.
         record SnapshotSlice(OffsetAndEpoch id, long position, int bytesMax) implements Reply {}
     }
 
@@ -114,13 +117,13 @@ public sealed interface Effect {
         record FetchSnapshot(int epoch, OffsetAndEpoch id, long position, int bytesMax)
                 implements Request {}
 
-        /// ApiVersions: which `kraft.version` does it know?
+        /// An ApiVersions request, which queries the supported `kraft.version` range.
         record Versions() implements Request {}
 
-        /// This replica describes itself.
+        /// A request that reports this replica's endpoints and supported versions.
         record UpdateVoter(int epoch) implements Request {}
 
-        /// This replica wants to become a voter.
+        /// A request to add this replica as a voter.
         record AddVoter() implements Request {}
 
         record RemoveVoter(ReplicaKey voter) implements Request {}

@@ -4,12 +4,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica must not forget over a restart: the file `quorum-state`.
+/// The election state that a replica persists across restarts in the `quorum-state` file.
 ///
-/// @param epoch the epoch it is in
-/// @param leaderId node id of the epoch's leader, or [#NO_LEADER]
-/// @param voted whom it voted for in the epoch; null for nobody
-/// @param voterIds the voters at that time; written with `kraft.version` 0 only
+/// @param epoch the current epoch
+/// @param leaderId the node ID of the epoch's leader, or [#NO_LEADER]
+/// @param voted the candidate that the replica voted for in this epoch, or null
+/// @param voterIds the voters at that time; written only with `kraft.version` 0
 public record ElectionState(
         int epoch, int leaderId, @Nullable ReplicaKey voted, Set<Integer> voterIds) {
     public static final int NO_LEADER = -1;

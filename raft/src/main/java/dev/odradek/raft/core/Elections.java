@@ -4,7 +4,7 @@ import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Votes given and votes asked for, and the requests with which leaders begin and end an epoch.
+/// Handles Vote, BeginQuorumEpoch and EndQuorumEpoch requests and their responses.
 final class Elections {
     private final ReplicaKey local;
     private final int backoffMsMax;
@@ -30,7 +30,7 @@ final class Elections {
         this.effects = effects;
     }
 
-    // ---- requests of others ----
+    // --- Incoming requests -----------------------------------------------------------------------
 
     void onVoteRequested(RaftEvent.VoteRequested e, long nowMs) {
         int lastEpoch = e.lastOffset().epoch();
@@ -103,8 +103,8 @@ final class Elections {
         return false;
     }
 
-    /// The best successor stands at once, each further one waits longer, so that they do not split
-    /// the vote.
+    /// Returns the election backoff after the leader resigns. The most preferred successor starts
+    /// at once and each further one waits longer, so that they do not split the vote.
     private long successorBackoffMs(List<ReplicaKey> preferred) {
         int position = 0;
         while (position < preferred.size() && !preferred.get(position).admits(local)) {
@@ -124,7 +124,7 @@ final class Elections {
         return addressee == null || addressee.admits(local);
     }
 
-    // ---- answers to this replica ----
+    // --- Incoming responses ----------------------------------------------------------------------
 
     void onVoteAnswered(RaftEvent.VoteAnswered e, long nowMs) {
         if (!requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)) {
@@ -132,7 +132,7 @@ final class Elections {
         }
         if (e.error() == ErrorCode.UNSUPPORTED_VERSION) {
             if (state.role() instanceof Role.Prospective) {
-                // That voter knows no pre-vote: without it the election must go on all the same.
+                // The voter does not support pre-vote, so the election must proceed without it.
                 state.becomeCandidate(nowMs);
             }
             return;
@@ -171,7 +171,7 @@ final class Elections {
         }
     }
 
-    // ---- what time brings ----
+    // --- Outgoing requests -----------------------------------------------------------------------
 
     void askForVotes(Ballot ballot, boolean preVote, long nowMs) {
         if (ballot.isLost()) {
@@ -187,7 +187,7 @@ final class Elections {
         }
     }
 
-    /// When [#askForVotes] may do something again.
+    /// Returns the next time at which [#askForVotes] may send a request.
     long nextAskMs(Ballot ballot) {
         return ballot.isLost() ? Long.MAX_VALUE : readyAtMs(ballot.silent());
     }
@@ -199,7 +199,7 @@ final class Elections {
         }
     }
 
-    /// When [#endEpoch] may do something again.
+    /// Returns the next time at which [#endEpoch] may send a request.
     long nextEndEpochMs(Role.Resigned resigned) {
         return readyAtMs(resigned.unacked());
     }
@@ -207,7 +207,7 @@ final class Elections {
     private long readyAtMs(Iterable<Integer> voters) {
         long atMs = Long.MAX_VALUE;
         for (int id : voters) {
-            // A voter without an address is never asked.
+            // No request is sent to a voter without an endpoint.
             if (id != local.id() && !state.voters().endpoints(id).isEmpty()) {
                 atMs = Math.min(atMs, requests.readyAtMs(id));
             }

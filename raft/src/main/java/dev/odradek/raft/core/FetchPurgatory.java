@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Fetches that a leader answers when there is something new, or when their time is up.
+/// Delayed fetches, which the leader completes when there is new data or when they time out.
 final class FetchPurgatory {
     private final List<Waiting> waiting = new ArrayList<>();
 
@@ -39,7 +39,7 @@ final class FetchPurgatory {
         return taken;
     }
 
-    /// When the next one expires; [Long#MAX_VALUE] for never.
+    /// Returns the earliest deadline, or [Long#MAX_VALUE] if no fetch is waiting.
     long nextDeadlineMs() {
         long nextMs = Long.MAX_VALUE;
         for (Waiting entry : waiting) {

@@ -4,19 +4,21 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica is when it starts, by what it stored. Source: Kafka 4.3.1 QuorumState.initialize;
-/// abstaining is ours.
+/// Determines a replica's role at startup from its stored election state. Source: Kafka 4.3.1
+/// QuorumState.initialize; abstaining is an extension.
 final class FirstRole {
     private FirstRole() {}
 
-    /// Whether a voter has lost what it voted for: there is no stored state though its log has an
-    /// epoch. Alone it may go on, since nobody else can have been elected.
+    /// Whether a voter must abstain because it has lost its voting history: its log has an epoch,
+    /// but there is no stored state. A sole voter need not abstain, because no other node can have
+    /// been elected.
     static boolean abstains(
             @Nullable ElectionState stored, VoterSet voters, ReplicaKey local, int logEpoch) {
         return stored == null && voters.contains(local) && voters.size() > 1 && logEpoch > 0;
     }
 
-    /// @param logEpoch epoch of the last record; it counts where the stored one is lower
+    /// @param logEpoch the epoch of the last record, which takes precedence over a lower stored
+    ///   epoch
     static Role of(
             @Nullable ElectionState stored,
             VoterSet voters,

@@ -3,12 +3,13 @@ package dev.odradek.raft.core;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.wire.ErrorCode;
 
-/// What a follower or observer does: it fetches records or a snapshot from the leader, cuts its log
-/// back to where it agrees with the leader's, and looks for a leader when it knows none or its own
-/// is silent.
+/// The behavior of a follower or observer. It fetches records or a snapshot from the leader,
+/// truncates its log to the point of divergence, and looks for a leader if it knows none or the
+/// current one is unresponsive.
 final class Following {
-    // What each further voter waits before it stands when the leader is gone: long enough for the
-    // one before it to be elected. A part of electionBackoffMsMax.
+    // When the leader is unreachable, each further voter delays its candidacy by
+    // electionBackoffMsMax divided by this, which is long enough for the previous voter to be
+    // elected.
     private static final int STANDOFF_PARTS = 10;
 
     private final QuorumConfig config;
@@ -20,7 +21,7 @@ final class Following {
     private final StepEffects effects;
     private final Discovery discovery;
     private final Membership membership;
-    // As last told by a leader, for a log that agrees with its own.
+    // The last high watermark that a leader reported for a log that matched its own.
     private long leaderHighWatermark = LeaderState.UNKNOWN;
 
     Following(
@@ -44,7 +45,8 @@ final class Following {
     void drive(Role.Follower r, long nowMs) {
         followHighWatermark();
         if (nowMs >= r.fetchDeadlineMs()) {
-            // An observer, or it would stand for election: another voter may know more.
+            // This is an observer, since a voter would have started an election. Another voter may
+            // know a newer leader.
             findLeader(nowMs);
         }
         if (!requests.isReady(r.leaderId(), nowMs)) {
@@ -78,7 +80,8 @@ final class Following {
         return discovery.nextMs();
     }
 
-    /// When [#drive] has something to do, or the follower stands for election.
+    /// Returns the next time at which [#drive] has work to do, or at which the follower starts an
+    /// election.
     long nextTickMs(Role.Follower r) {
         long timeoutMs =
                 state.mayStand()
@@ -91,9 +94,9 @@ final class Following {
         membership.onAnswered(e, nowMs);
     }
 
-    /// The leader gave no answer. Where nobody listens at its address there is no need to wait for
-    /// the fetch timeout: the pre-vote keeps it safe. All voters see that at the same moment, so
-    /// one stands at once and the others in their turn, or they would split the vote.
+    /// Handles a failed request to the leader. If the connection was refused, the follower need not
+    /// wait for the fetch timeout, because the pre-vote keeps an early election safe. All voters
+    /// see the failure at the same time, so they stagger their candidacies to avoid a split vote.
     void onLeaderFailed(Role.Follower r, boolean refused, long nowMs) {
         long deadlineMs = r.fetchDeadlineMs();
         if (refused) {
@@ -128,12 +131,13 @@ final class Following {
             return;
         }
         if (hasResigned(e) && state.role() instanceof Role.Follower r && !state.isVoter()) {
-            // Voters are told who stands next; an observer has to look for itself.
+            // Voters receive EndQuorumEpoch, but an observer must discover the new leader itself.
             state.update(r.doubted(nowMs));
         }
         if (hints.handleCommonResponse(e.error(), e.leader(), nowMs)
                 || !(state.role() instanceof Role.Follower r)
-                // A bootstrap server that leads: it is asked again under its own id.
+                // A bootstrap server that turns out to be the leader is queried again under its
+                // real ID.
                 || e.from() != r.leaderId()
                 || e.error() != ErrorCode.NONE) {
             return;
@@ -164,7 +168,7 @@ final class Following {
                 && e.error() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
 
-    /// Ours follows the leader's as far as our log reaches.
+    /// Advances the high watermark to the leader's, up to the local log end offset.
     private void followHighWatermark() {
         long known = Math.min(leaderHighWatermark, log.end().offset());
         if (known >= 0) {
@@ -172,8 +176,9 @@ final class Following {
         }
     }
 
-    /// Where our log and the leader's surely agree, given the end of the leader's largest epoch
-    /// that is not greater than our last. Source: KIP-595, as KIP-320 iterated.
+    /// Returns the offset to truncate to, given the end of the leader's largest epoch that is not
+    /// greater than the local last epoch. Source: KIP-595, which repeats the truncation of KIP-320
+    /// until the logs match.
     private long agreement(OffsetAndEpoch leaders) {
         OffsetAndEpoch ours = log.endOfEpoch(leaders.epoch());
         return ours.epoch() == leaders.epoch()
@@ -188,7 +193,8 @@ final class Following {
         if (state.role() instanceof Role.Follower follower
                 && (e.error() == ErrorCode.SNAPSHOT_NOT_FOUND
                         || e.error() == ErrorCode.POSITION_OUT_OF_RANGE)) {
-            // The leader has deleted it: fetching tells which one to take instead.
+            // The leader has deleted the snapshot. The next fetch returns the ID of its
+            // replacement.
             state.update(follower.downloading(null));
             return;
         }

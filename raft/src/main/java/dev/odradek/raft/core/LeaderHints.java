@@ -3,9 +3,9 @@ package dev.odradek.raft.core;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// What requests and answers of other replicas say about epoch and leader, and what follows for the
-/// role of this one. Source: Kafka class KafkaRaftClient (maybeHandleCommonResponse,
-/// maybeTransition, hasConsistentLeader).
+/// Applies the epoch and leader information in other replicas' requests and responses to this
+/// replica's role. Source: Kafka class KafkaRaftClient (maybeHandleCommonResponse, maybeTransition,
+/// hasConsistentLeader).
 final class LeaderHints {
     private final int localId;
     private final QuorumState state;
@@ -15,9 +15,9 @@ final class LeaderHints {
         this.state = state;
     }
 
-    /// Deals with what any answer may say: a newer epoch, a leader, a code that ends the matter.
+    /// Handles the parts that all responses share: a newer epoch, a leader, or an error code.
     ///
-    /// @return whether there is nothing more in it
+    /// @return whether the response is fully handled
     boolean handleCommonResponse(ErrorCode error, RaftEvent.LeaderHint hint, long nowMs) {
         if (hint.epoch() < state.epoch()
                 || error == ErrorCode.UNKNOWN_LEADER_EPOCH
@@ -40,7 +40,8 @@ final class LeaderHints {
         return error != ErrorCode.NONE;
     }
 
-    /// Two leaders in one epoch would be the end of everything; whoever claims it is not believed.
+    /// Whether a claimed leader is consistent with the local state. Two leaders in one epoch would
+    /// violate safety, so such a claim is ignored.
     boolean isConsistent(int epoch, int leaderId) {
         if (leaderId == localId) {
             return epoch < state.epoch()
@@ -53,7 +54,7 @@ final class LeaderHints {
                 || leaderId == state.leaderId();
     }
 
-    /// Goes into a newer epoch, or after its leader where none was known.
+    /// Moves to a newer epoch, or follows the leader of the current epoch if none was known.
     void follow(RaftEvent.LeaderHint hint, long nowMs) {
         if (hint.leaderId() == localId) {
             return;

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a leader knows about the other replicas of its epoch: how far each one is, what follows for
-/// the high watermark, and whether a majority still listens to it. Source: KIP-595, KIP-835 (check
-/// quorum), Kafka class LeaderState.
+/// The leader's view of the other replicas in its epoch: their progress, the resulting high
+/// watermark, and whether a majority is still fetching. Source: KIP-595, KIP-835 (check quorum),
+/// Kafka class LeaderState.
 final class LeaderState {
     static final long UNKNOWN = -1;
 
@@ -46,7 +46,7 @@ final class LeaderState {
         }
     }
 
-    /// [#UNKNOWN] until a record of this epoch is committed.
+    /// Returns the high watermark, or [#UNKNOWN] until a record of this epoch is committed.
     long highWatermark() {
         return highWatermark;
     }
@@ -57,8 +57,8 @@ final class LeaderState {
         return maybeAdvance();
     }
 
-    /// A replica asks for what lies at `offset`: up to there it has everything, durably if it is a
-    /// voter.
+    /// Records a fetch at `offset`. The replica has all earlier records, and has flushed them if it
+    /// is a voter.
     ///
     /// @return whether the high watermark moved
     boolean fetched(ReplicaKey replica, long offset, long leaderEnd, long nowMs) {
@@ -70,7 +70,7 @@ final class LeaderState {
         return isVoter(replica) && maybeAdvance();
     }
 
-    /// A voter showed that it follows this leader.
+    /// Records contact from a voter for the check-quorum timer.
     void heard(ReplicaKey replica, long nowMs) {
         if (!isVoter(replica) || replica.id() == local.id()) {
             return;
@@ -83,7 +83,7 @@ final class LeaderState {
         }
     }
 
-    /// When this leader gives up unless a majority is heard from.
+    /// Returns the time at which the leader resigns unless a majority has contacted it.
     long checkQuorumDeadlineMs() {
         return isAlone() ? Long.MAX_VALUE : checkQuorumDeadlineMs;
     }
@@ -96,8 +96,8 @@ final class LeaderState {
         return voters.size() == 1 && voters.containsKey(local.id());
     }
 
-    /// The voters as they described themselves to this leader, while `kraft.version` is 0 and the
-    /// log does not describe them: needed for the upgrade to 1.
+    /// Returns the voters as they reported themselves to this leader. With `kraft.version` 0 the
+    /// log has no voter records, so the upgrade to 1 needs this set.
     VoterSet describedVoters() {
         return describedVoters;
     }
@@ -106,8 +106,8 @@ final class LeaderState {
         describedVoters = voterSet;
     }
 
-    /// The voters that are to be told of this leader now, since they do not fetch; the next time is
-    /// then set.
+    /// Returns the voters that need a BeginQuorumEpoch request because they are not fetching, and
+    /// schedules the next check.
     List<ReplicaState> takeSilentVoters(long nowMs) {
         var silent = new ArrayList<ReplicaState>();
         for (ReplicaState voter : voters.values()) {
@@ -120,7 +120,7 @@ final class LeaderState {
         return silent;
     }
 
-    /// The other voters, the one with the longest log first.
+    /// Returns the other voters, sorted by descending log end offset.
     List<ReplicaKey> successors() {
         var keys = new ArrayList<ReplicaKey>();
         for (ReplicaState voter : byEndOffset()) {
@@ -131,12 +131,12 @@ final class LeaderState {
         return keys;
     }
 
-    /// Puts a changed voter set into force, as soon as it is in the log.
+    /// Applies a changed voter set, which takes effect as soon as it is in the log.
     ///
     /// @return whether the high watermark moved
     boolean votersChanged(VoterSet voterSet, long nowMs) {
         if (isAlone()) {
-            // Until now there was nobody to hear from.
+            // The check-quorum timer was not running while the leader was the only voter.
             checkQuorumDeadlineMs = nowMs + checkQuorumMs;
         }
         var before = new TreeMap<>(voters);
@@ -164,7 +164,7 @@ final class LeaderState {
         return voters;
     }
 
-    /// Without those who have not fetched for five minutes.
+    /// Returns the observers, after removing those that have not fetched for five minutes.
     Map<ReplicaKey, ReplicaState> observers(long nowMs) {
         observers
                 .values()
@@ -174,7 +174,7 @@ final class LeaderState {
         return observers;
     }
 
-    /// Whether an observer once had all of the log, and has fetched since `sinceMs`.
+    /// Whether an observer has reached the log end at some point, and has fetched since `sinceMs`.
     boolean hasObserverCaughtUp(ReplicaKey replica, long sinceMs) {
         ReplicaState progress = observers.get(replica);
         return progress != null

@@ -4,8 +4,8 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// What a leader does for those that follow: it answers fetches, or keeps them until there is
-/// something to say, and reminds voters that have gone silent.
+/// The behavior of a leader toward its followers. It responds to fetches, delays them until there
+/// is new data, and sends BeginQuorumEpoch to voters that are not fetching.
 final class Leading {
     private static final int ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -28,7 +28,7 @@ final class Leading {
         this.effects = effects;
     }
 
-    // ---- requests of followers ----
+    // --- Requests from followers -----------------------------------------------------------------
 
     void onFetchRequested(RaftEvent.FetchRequested e, long nowMs) {
         if (e.maxWaitMs() < 0 || e.offset() < 0 || e.lastEpoch() < 0 || e.lastEpoch() > e.epoch()) {
@@ -95,14 +95,15 @@ final class Leading {
         }
     }
 
-    /// What one answer may weigh, whatever the replica asks for.
+    /// Caps the size of a response, regardless of the size that the replica requested.
     private static int bounded(int bytesMax) {
         return Math.clamp(bytesMax, 1, ANSWER_BYTES_MAX);
     }
 
-    // ---- news of the log ----
+    // --- Log events ------------------------------------------------------------------------------
 
-    /// There are new records, flushed or not: followers may copy them already.
+    /// Completes delayed fetches after an append. Followers may replicate records before the leader
+    /// has flushed them.
     void onLogGrown(Role.Leader leader, long nowMs) {
         long logEnd = log.end().offset();
         answer(leader, leader.fetches().take(fetch -> fetch.offset() < logEnd), nowMs);
@@ -138,7 +139,7 @@ final class Leading {
         }
     }
 
-    // ---- what time brings ----
+    // --- Timers ----------------------------------------------------------------------------------
 
     void drive(Role.Leader leader, long nowMs) {
         leader.voterChange().expire(nowMs);
@@ -151,7 +152,7 @@ final class Leading {
         }
     }
 
-    /// When [#drive] has something to do, or the leader must resign.
+    /// Returns the next time at which [#drive] has work to do, or at which the leader must resign.
     long nextTickMs(Role.Leader leader) {
         long atMs =
                 Math.min(leader.state().checkQuorumDeadlineMs(), leader.state().beginEpochAtMs());

@@ -3,17 +3,18 @@ package dev.odradek.raft.core;
 import dev.odradek.raft.record.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
 
-/// The shape of the metadata log as it is when asked: no contents, no waiting.
+/// A read-only, non-blocking view of the current offsets, epochs and snapshots of the metadata log,
+/// without its records.
 public interface LogView {
-    /// Offset of the first record kept.
+    /// Returns the log start offset.
     long startOffset();
 
-    /// Offset that the next record gets, and the epoch of the last record; of the latest snapshot
-    /// when the log is empty after it; epoch 0 when there is nothing.
+    /// Returns the log end offset and the epoch of the last record. If no records follow the latest
+    /// snapshot, the epoch is the snapshot's; without records or snapshots it is 0.
     OffsetAndEpoch end();
 
-    /// The largest epoch up to `epoch` that has records, and the offset after its last one; the
-    /// epoch of the snapshot at the log's start where that epoch's records are gone.
+    /// Returns the largest epoch up to `epoch` that has records, and its end offset. If that
+    /// epoch's records have been deleted, returns the epoch of the snapshot at the log start.
     OffsetAndEpoch endOfEpoch(int epoch);
 
     @Nullable OffsetAndEpoch earliestSnapshot();

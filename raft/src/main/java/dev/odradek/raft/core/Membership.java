@@ -3,12 +3,12 @@ package dev.odradek.raft.core;
 import dev.odradek.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// What a follower does for its own place among the voters. A voter that the log describes
-/// otherwise than it is says so to the leader; with `kraft.version` 0, where the log describes
-/// nobody, each leader is told once. A controller that is no voter and joins by itself asks for
-/// that, and before that has the voter removed that it was before it was formatted anew.
+/// The requests with which a follower maintains its own entry in the voter set. A voter whose entry
+/// in the log is outdated sends UpdateRaftVoter to the leader. With `kraft.version` 0, the log has
+/// no entries, so the voter sends it once to each leader. A controller with auto-join that is not a
+/// voter asks to be added, after removing any entry from before it was reformatted.
 ///
-/// Source: KIP-853; when and in which order as Kafka 4.3.1 does it.
+/// Source: KIP-853; the timing and order follow Kafka 4.3.1.
 final class Membership {
     private final QuorumConfig config;
     private final QuorumState state;
@@ -25,7 +25,7 @@ final class Membership {
         this.requests = requests;
     }
 
-    /// The request that goes to the leader instead of the next fetch; null for none.
+    /// Returns the request to send to the leader instead of the next fetch, or null.
     Effect.@Nullable Request next(Role.Follower r, long nowMs) {
         if (r.epoch() != epoch) {
             epoch = r.epoch();
@@ -59,7 +59,8 @@ final class Membership {
                 : new Effect.Request.RemoveVoter(former.key());
     }
 
-    /// A few fetches go first, so that the log has had its say.
+    /// Delays the next request by a fetch timeout, so that fetches can first bring the voter set up
+    /// to date.
     void postpone(long nowMs) {
         dueMs = nowMs + config.fetchTimeoutMs();
     }

@@ -3,8 +3,8 @@ package dev.odradek.raft.core;
 import dev.odradek.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// The change to the voter set that a leader is making, and the request that waits for it. There is
-/// at most one at a time.
+/// The voter set change in progress on the leader, and the request that waits for it. There is at
+/// most one at a time.
 final class PendingVoterChange {
     private static final long NOT_IN_LOG = -1;
 
@@ -21,14 +21,15 @@ final class PendingVoterChange {
         long deadlineMs();
     }
 
-    /// The new voter is asked which versions it knows.
+    /// The leader is querying the new voter's supported versions.
     record AskingVersions(long replyTo, long deadlineMs, VoterNode voter, boolean ackWhenCommitted)
             implements Change {}
 
-    /// The new set is written.
+    /// The new voter set is being written and committed.
     ///
-    /// @param offset of its record; [#NOT_IN_LOG] until it is there
-    /// @param answered whether only the next change still waits for it
+    /// @param offset the offset of its record, or [#NOT_IN_LOG] until it is appended
+    /// @param answered whether the response has been sent, so that the change only blocks the next
+    ///   one
     private record Writing(long replyTo, long deadlineMs, long offset, boolean answered)
             implements Change {}
 
@@ -40,7 +41,7 @@ final class PendingVoterChange {
         change = asking;
     }
 
-    /// The change that waits for the versions of node `voterId`; null for none.
+    /// Returns the change that waits for the versions of node `voterId`, or null.
     @Nullable AskingVersions asking(int voterId) {
         return change instanceof AskingVersions asking && asking.voter().key().id() == voterId
                 ? asking
@@ -51,7 +52,7 @@ final class PendingVoterChange {
         change = new Writing(replyTo, deadlineMs, NOT_IN_LOG, answered);
     }
 
-    /// The new set is in the log, at `offset`.
+    /// Records that the new voter set was appended at `offset`.
     void onWritten(long offset) {
         if (change instanceof Writing writing && writing.offset() == NOT_IN_LOG) {
             change =
@@ -74,13 +75,15 @@ final class PendingVoterChange {
 
     void expire(long nowMs) {
         if (nowMs >= deadlineMs()) {
-            finish(ErrorCode.REQUEST_TIMED_OUT, "the change took too long; it may still be made");
+            finish(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "The voter change timed out; it may still complete");
         }
     }
 
-    /// Ends the change and answers who waits for it.
+    /// Ends the change and sends the response, unless it has already been sent.
     ///
-    /// @param error NONE when it is made
+    /// @param error NONE if the change succeeded
     void finish(ErrorCode error, String why) {
         Change done = change;
         change = null;

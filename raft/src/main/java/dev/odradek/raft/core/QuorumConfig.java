@@ -2,14 +2,14 @@ package dev.odradek.raft.core;
 
 import java.util.List;
 
-/// This replica, and the settings of its quorum. Source: Kafka class QuorumConfig.
+/// The identity of this replica and the settings of its quorum. Source: Kafka class QuorumConfig.
 ///
-/// @param local this replica as a voter would be described; its key must have a directory id
-/// @param mayBecomeVoter whether this node has the controller role; a broker only observes
-/// @param bootstrapServers `controller.quorum.bootstrap.servers`: asked for the leader beside the
-///   voters that are known; empty when that is not set
-/// @param autoJoin `controller.quorum.auto.join.enable`: whether a controller that is no voter asks
-///   to become one
+/// @param local this replica's voter description; its key must have a directory ID
+/// @param mayBecomeVoter whether this node has the controller role; a broker is only an observer
+/// @param bootstrapServers `controller.quorum.bootstrap.servers`, which are queried for the leader
+///   in addition to the known voters; empty if unset
+/// @param autoJoin `controller.quorum.auto.join.enable`: whether a controller that is not a voter
+///   requests to become one
 /// @param electionTimeoutMs `controller.quorum.election.timeout.ms`
 /// @param fetchTimeoutMs `controller.quorum.fetch.timeout.ms`
 /// @param electionBackoffMsMax `controller.quorum.election.backoff.max.ms`
@@ -33,7 +33,8 @@ public record QuorumConfig(
         bootstrapServers = List.copyOf(bootstrapServers);
     }
 
-    /// Kafka's defaults: a replica that finds the others by its voter set alone.
+    /// Returns Kafka's defaults, for a replica that finds the other nodes through its voter set
+    /// alone.
     public static QuorumConfig of(VoterNode local, boolean mayBecomeVoter) {
         return new QuorumConfig(
                 local,

@@ -1,7 +1,7 @@
 package dev.odradek.raft.core;
 
-/// Where a voter listens for the quorum's requests.
+/// The address at which a voter listens for quorum requests.
 ///
-/// @param listener name of the listener, upper case
+/// @param listener the listener name, in upper case
 /// @param port 1 to 65535
 public record QuorumEndpoint(String listener, String host, int port) {}

@@ -8,9 +8,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The role of this replica, and one method for each way to change it. What is to be kept of the
-/// role before, and what ends with it, is decided here and nowhere else. Source: Kafka class
-/// QuorumState.
+/// The role of this replica, with one method per transition. Only this class decides which state
+/// carries over from the previous role. Source: Kafka class QuorumState.
 final class QuorumState {
     private final QuorumConfig config;
     private final VoterNode local;
@@ -40,9 +39,9 @@ final class QuorumState {
         this.effects = effects;
     }
 
-    /// Takes the first role.
+    /// Enters the initial role.
     ///
-    /// @param stored what `quorum-state` says; null when there is no such file
+    /// @param stored the content of `quorum-state`, or null if the file does not exist
     void initialize(@Nullable ElectionState stored, long nowMs) {
         int logEpoch = log.end().epoch();
         abstaining = FirstRole.abstains(stored, voters.last(), local.key(), logEpoch);
@@ -56,17 +55,17 @@ final class QuorumState {
                         nowMs + config.fetchTimeoutMs());
     }
 
-    // ---- what holds now ----
+    // --- Current state ---------------------------------------------------------------------------
 
     Role role() {
         return role;
     }
 
-    /// The same role with something about it changed.
+    /// Replaces the role with an updated copy of the same type and epoch.
     void update(Role changed) {
         Invariant.check(
                 changed.getClass() == role.getClass() && changed.epoch() == role.epoch(),
-                "%s instead of %s is a transition",
+                "update to %s from %s changes the role or epoch",
                 changed,
                 role);
         role = changed;
@@ -103,8 +102,8 @@ final class QuorumState {
         return voters.last().contains(local.key());
     }
 
-    /// Whether this replica neither votes nor stands: it is one of several voters and has lost what
-    /// it voted for, until it has followed an elected leader.
+    /// Whether this replica neither votes nor runs for election. One of several voters abstains if
+    /// it has lost its voting history, until it has followed an elected leader.
     boolean isAbstaining() {
         return abstaining;
     }
@@ -121,12 +120,13 @@ final class QuorumState {
         return highWatermark;
     }
 
-    /// What is, or is about to be, in `quorum-state`.
+    /// Returns the state that is stored, or about to be stored, in `quorum-state`.
     ElectionState election() {
         return new ElectionState(epoch(), leaderId(), role.voted(), voters.last().ids());
     }
 
-    /// Why a request that only the leader of `epoch` may answer is refused; NONE when it is not.
+    /// Validates a request that only the leader of `epoch` may handle, and returns the error or
+    /// NONE.
     ErrorCode validateLeaderOnlyRequest(int epoch) {
         if (epoch < epoch()) {
             return ErrorCode.FENCED_LEADER_EPOCH;
@@ -137,7 +137,7 @@ final class QuorumState {
         return isLeader() ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
 
-    // ---- what changes with the log ----
+    // --- Log changes -----------------------------------------------------------------------------
 
     void moveHighWatermark(long offset) {
         if (offset > highWatermark) {
@@ -156,7 +156,8 @@ final class QuorumState {
         effects.changeLog(new Effect.Truncate(endOffset));
     }
 
-    /// The leader of this epoch has answered: its log will become ours.
+    /// Ends abstention after a successful response from the leader of this epoch, whose log this
+    /// replica now adopts.
     void onFollowedLeader() {
         if (abstaining) {
             abstaining = false;
@@ -164,16 +165,17 @@ final class QuorumState {
         }
     }
 
-    // ---- transitions ----
+    // --- Transitions -----------------------------------------------------------------------------
 
-    /// To a higher epoch whose leader is not known, or back from standing for election. A deadline
-    /// that runs is kept: who stands for election cannot keep the others from it.
+    /// Moves to a higher epoch with an unknown leader, or withdraws from an election. A running
+    /// election deadline is kept, so that repeated candidacies of one voter cannot keep the others
+    /// from running.
     void becomeUnattached(int epoch, int leaderId, long nowMs) {
         Invariant.check(
                 epoch > epoch()
                         || (epoch == epoch() && role instanceof Role.Prospective)
                         || (epoch == epoch() && role instanceof Role.Candidate && shuttingDown),
-                "unattached in epoch %d from %s",
+                "invalid transition to unattached in epoch %d from %s",
                 epoch,
                 role);
         long deadlineMs =
@@ -217,19 +219,20 @@ final class QuorumState {
                 }
             }
             case Role.Candidate _, Role.Leader _, Role.Follower _, Role.Resigned _ ->
-                    Invariant.check(false, "a vote was granted as " + role);
+                    Invariant.check(false, "a vote was granted in role " + role);
         }
     }
 
     void becomeProspective(long nowMs) {
-        Invariant.check(isVoter() && !isLeader(), "prospective from %s", role);
+        Invariant.check(
+                isVoter() && !isLeader(), "invalid transition to prospective from %s", role);
         Role before = role;
         leave();
         var prospective =
                 new Role.Prospective(
                         before.epoch(),
-                        // One that led this epoch itself keeps that in mind: it must not vote in it
-                        // again.
+                        // A former leader of this epoch keeps the leader ID, because it must not
+                        // vote in this epoch again.
                         before.leaderId(),
                         before instanceof Role.Resigned ? List.of() : before.leaderEndpoints(),
                         before.voted(),
@@ -241,7 +244,7 @@ final class QuorumState {
         }
     }
 
-    /// The pre-vote was lost or came to nothing: back to whom it followed, if it followed anyone.
+    /// Handles a lost or timed-out pre-vote by returning to the previous leader, if there was one.
     void giveUpStanding(Role.Prospective r, long nowMs) {
         if (r.leaderId() != ElectionState.NO_LEADER && !r.leaderEndpoints().isEmpty()) {
             becomeFollower(r.epoch(), r.leaderId(), r.leaderEndpoints(), nowMs);
@@ -251,7 +254,10 @@ final class QuorumState {
     }
 
     void becomeCandidate(long nowMs) {
-        Invariant.check(role instanceof Role.Prospective && isVoter(), "candidate from %s", role);
+        Invariant.check(
+                role instanceof Role.Prospective && isVoter(),
+                "invalid transition to candidate from %s",
+                role);
         leave();
         var candidate =
                 new Role.Candidate(
@@ -294,8 +300,8 @@ final class QuorumState {
                         kraftVersion >= 1 ? votersToWrite(voterSet) : null));
     }
 
-    /// The voters go into the log where only the snapshot that formatting wrote has them, or where
-    /// they describe this node otherwise than it is.
+    /// Returns the voters to write at the start of the epoch, or null. They are written if only the
+    /// bootstrap snapshot has them, or if this node's entry is outdated.
     private @Nullable VoterSet votersToWrite(VoterSet voterSet) {
         Long offset = voters.lastOffset();
         Invariant.check(offset != null, "kraft.version 1 without voters in log or snapshot");
@@ -309,10 +315,12 @@ final class QuorumState {
     void becomeFollower(int epoch, int leaderId, List<QuorumEndpoint> endpoints, long nowMs) {
         Invariant.check(
                 leaderId != local.key().id() && !endpoints.isEmpty() && epoch >= epoch(),
-                "follower of %d in epoch %d",
+                "invalid transition to follower of %d in epoch %d",
                 leaderId,
                 epoch);
-        Invariant.check(!isLeader() || epoch > epoch(), "a leader follows in its own epoch");
+        Invariant.check(
+                !isLeader() || epoch > epoch(),
+                "a leader cannot become a follower in its own epoch");
         ReplicaKey voted = epoch == epoch() ? role.voted() : null;
         leave();
         role =
@@ -343,7 +351,7 @@ final class QuorumState {
                 new Effect.ChangeLeader(ElectionState.NO_LEADER, leader.epoch(), List.of(), -1));
     }
 
-    /// From now on this replica stands for nothing.
+    /// Starts the shutdown. From now on this replica does not run for election.
     void shutDown(long nowMs) {
         shuttingDown = true;
         switch (role) {
@@ -354,7 +362,8 @@ final class QuorumState {
         }
     }
 
-    /// What ends with every role: requests under way, and requests that only a leader can answer.
+    /// Leaves the current role: abandons in-flight requests, and fails pending requests that only a
+    /// leader can handle.
     private void leave() {
         requests.reset();
         if (role instanceof Role.Leader leader) {
@@ -362,7 +371,7 @@ final class QuorumState {
                 effects.refuse(fetch.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
             }
             leader.voterChange()
-                    .finish(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has resigned");
+                    .finish(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The leader has resigned");
         }
     }
 
@@ -374,14 +383,16 @@ final class QuorumState {
         return config.electionTimeoutMs() + (long) random.nextInt(config.electionTimeoutMs());
     }
 
-    /// Not while abstaining: the next start would take what it finds for all that was ever voted.
+    /// Persists the election state, except while abstaining: the next startup would mistake the
+    /// file for the complete voting history.
     void persist() {
         if (!abstaining) {
             effects.add(new Effect.PersistElection(election(), voters.lastKraftVersion()));
         }
     }
 
-    /// @param epochStartOffset where its epoch begins if this replica leads, else -1
+    /// @param epochStartOffset the start offset of the epoch if this replica is the leader,
+    ///   otherwise -1
     void announce(long epochStartOffset) {
         effects.add(
                 new Effect.ChangeLeader(

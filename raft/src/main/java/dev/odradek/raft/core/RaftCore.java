@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of the metadata quorum as a state machine: [#step] takes what happened and gives
-/// back what is to be done, in order. The driver does it before the next step; in particular an
-/// election is on disk before an answer or request that depends on it leaves (a crash in between
-/// could let a replica vote twice in one epoch).
+/// One replica of the metadata quorum as a state machine. [#step] takes an event and returns the
+/// effects to perform, in order. The driver performs them before the next step. In particular, the
+/// election state is on disk before any response or request that depends on it is sent; otherwise a
+/// crash could let a replica vote twice in one epoch.
 ///
-/// This class only decides whose event it is. [QuorumState] has the role and its transitions;
+/// This class only dispatches events. [QuorumState] holds the role and its transitions;
 /// [Elections], [Leading], [Following] and [VoterChanges] change it and write to [StepEffects].
 ///
 /// Source: KIP-595 (the protocol), KIP-630 (snapshots), KIP-853 (voter sets), KIP-996 (pre-vote),
-/// KIP-835 (check quorum); answers as Kafka 4.3.1 gives them.
+/// KIP-835 (check quorum); the responses match those of Kafka 4.3.1.
 @OwnedBy("the driver's queue")
 public final class RaftCore {
     final ReplicaKey local;
@@ -28,12 +28,12 @@ public final class RaftCore {
     private final Leading leading;
     private final Following following;
     private final VoterChanges voterChanges;
-    // It led when it was told to go down: others must take over.
+    // Whether this replica was the leader when the shutdown began, so that another must take over.
     private boolean handingOver;
 
-    /// @param voters what the log and its latest snapshot say about voters
-    /// @param stored what `quorum-state` says; null when there is no such file
-    /// @param random for election timeouts
+    /// @param voters the voter sets in the log and its latest snapshot
+    /// @param stored the content of `quorum-state`, or null if the file does not exist
+    /// @param random the source of election timeouts
     public RaftCore(
             QuorumConfig config,
             LogView log,
@@ -42,7 +42,7 @@ public final class RaftCore {
             RandomGenerator random,
             long nowMs) {
         this.local = config.local().key();
-        Invariant.check(local.hasDirectoryId(), "a replica needs a directory id of its own");
+        Invariant.check(local.hasDirectoryId(), "the local replica has no directory ID");
         this.voters = voters;
         this.requests = new RequestManager(config, effects);
         this.state = new QuorumState(config, log, voters, random, requests, effects);
@@ -54,8 +54,8 @@ public final class RaftCore {
         this.voterChanges = new VoterChanges(config, state, requests, effects);
     }
 
-    /// Takes up the stored state; a sole voter leads a new epoch when this returns. Called once,
-    /// before the first step.
+    /// Resumes from the stored state. A sole voter is the leader of a new epoch when this returns.
+    /// Called once, before the first step.
     public List<Effect> start(long nowMs) {
         effects.begin();
         state.persist();
@@ -64,7 +64,7 @@ public final class RaftCore {
             case Role.Unattached _, Role.Follower _, Role.Resigned _
                     when state.voters().isOnly(local) ->
                     state.becomeProspective(nowMs);
-            // Of the leader that the file names nobody brings news.
+            // No later transition would announce the leader that the file names.
             case Role.Follower _ -> state.announce(-1);
             case Role.Unattached _, Role.Prospective _, Role.Leader _, Role.Resigned _ -> {}
         }
@@ -72,7 +72,7 @@ public final class RaftCore {
         return effects.all();
     }
 
-    /// @param nowMs never less than before
+    /// @param nowMs the current time, which never decreases
     public List<Effect> step(RaftEvent event, long nowMs) {
         effects.begin();
         requests.expire(nowMs);
@@ -137,7 +137,7 @@ public final class RaftCore {
         }
     }
 
-    /// Does what time and the last event have made due.
+    /// Performs the work that has become due through time or the last event.
     private void drive(long nowMs) {
         switch (state.role()) {
             case Role.Unattached r -> {
@@ -165,7 +165,8 @@ public final class RaftCore {
                 }
             }
             case Role.Leader r -> {
-                // A leader that is no voter any more leads until that is committed (KIP-853).
+                // A leader that was removed from the voters keeps leading until the removal is
+                // committed (KIP-853).
                 boolean isRemoved = !isVoter() && state.isVoterSetCommitted(r);
                 if (nowMs >= r.state().checkQuorumDeadlineMs() || isRemoved) {
                     state.becomeResigned(r, nowMs);
@@ -193,7 +194,8 @@ public final class RaftCore {
         }
     }
 
-    /// When [RaftEvent.Tick] is due at the latest, if nothing else happens; in ms, never passed.
+    /// Returns the time in milliseconds at which [RaftEvent.Tick] is due if no other event occurs.
+    /// The time is never in the past.
     public long nextTickMs() {
         return switch (state.role()) {
             case Role.Unattached r ->
@@ -210,7 +212,7 @@ public final class RaftCore {
         };
     }
 
-    // ---- what the driver and its callers may ask ----
+    // --- Queries for the driver and its callers --------------------------------------------------
 
     public int epoch() {
         return state.epoch();
@@ -220,7 +222,7 @@ public final class RaftCore {
         return state.leaderId();
     }
 
-    /// Where the leader listens; empty when that is not known.
+    /// Returns the leader's endpoints, or an empty list if they are unknown.
     public List<QuorumEndpoint> leaderEndpoints() {
         return state.role().leaderEndpoints();
     }
@@ -229,14 +231,14 @@ public final class RaftCore {
         return state.isLeader();
     }
 
-    /// Whether this replica neither votes nor stands: it is one of several voters and has lost what
-    /// it voted for, until it has followed an elected leader.
+    /// Whether this replica neither votes nor runs for election. One of several voters abstains if
+    /// it has lost its voting history, until it has followed an elected leader.
     public boolean isAbstaining() {
         return state.isAbstaining();
     }
 
-    /// Whether nobody depends any more on this replica, which was told to go down: it did not lead,
-    /// or all other voters know that it does no more, or one of them leads.
+    /// Whether this replica can complete its shutdown: it was not the leader, all other voters have
+    /// acknowledged its resignation, or another voter leads.
     public boolean isFreeToGo() {
         return switch (state.role()) {
             case Role.Leader _ -> false;
@@ -254,21 +256,23 @@ public final class RaftCore {
         return voters;
     }
 
-    /// -1 until it is known; it never goes back while this replica runs.
+    /// Returns the high watermark, or -1 until it is known. It never decreases while this replica
+    /// runs.
     public long highWatermark() {
         return state.highWatermark();
     }
 
-    /// The high watermark that a leader tells; -1 while it has committed nothing in its epoch.
+    /// Returns the high watermark that a leader reports, or -1 until it has committed a record in
+    /// its epoch.
     public long leaderHighWatermark() {
         return state.role() instanceof Role.Leader r
                 ? r.state().highWatermark()
                 : LeaderState.UNKNOWN;
     }
 
-    /// Whom this replica voted for in the epoch; null for nobody.
+    /// Returns the candidate that this replica voted for in the current epoch, or null.
     public @Nullable ReplicaKey voted() {
-        // A leader has voted for itself, though its stored state does not say so.
+        // A leader has voted for itself, although its stored state does not record that.
         return state.role() instanceof Role.Leader ? local : state.role().voted();
     }
 
@@ -277,17 +281,17 @@ public final class RaftCore {
         return state.role() instanceof Role.Leader r && r.voterChange().exists();
     }
 
-    /// How far the voters are, by node id; empty unless this replica leads.
+    /// Returns the progress of the voters by node ID. Empty unless this replica is the leader.
     public Map<Integer, ReplicaState> voterStates() {
         return state.role() instanceof Role.Leader r ? r.state().voters() : Map.of();
     }
 
-    /// How far those are that follow without being voters; empty unless this replica leads.
+    /// Returns the progress of the observers. Empty unless this replica is the leader.
     public Map<ReplicaKey, ReplicaState> observerStates(long nowMs) {
         return state.role() instanceof Role.Leader r ? r.state().observers(nowMs) : Map.of();
     }
 
-    /// The role's name, as Kafka's metrics and logs have it.
+    /// Returns the name of the role, as in Kafka's metrics and logs.
     public String roleName() {
         return switch (state.role()) {
             case Role.Unattached _ -> isVoter() ? "unattached" : "observer";

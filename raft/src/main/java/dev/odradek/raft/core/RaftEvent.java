@@ -6,13 +6,14 @@ import dev.odradek.wire.codec.RecordBytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What happens to a replica. A `replyTo` names the request in the driver's books; the core answers
-/// each exactly once, at once or later. Epochs and ids are as on the wire: -1 where there is none.
+/// An input to a replica's state machine. `replyTo` is the driver's handle for a request; the core
+/// responds to each request exactly once, immediately or later. As on the wire, an absent epoch or
+/// ID is -1.
 public sealed interface RaftEvent {
-    /// Time has passed; nothing else.
+    /// Signals only that time has passed.
     record Tick() implements RaftEvent {}
 
-    /// @param addressee whom the sender takes us for; null when it does not say
+    /// @param addressee the replica that the sender intends to reach, or null if unspecified
     record VoteRequested(
             long replyTo,
             ReplicaKey candidate,
@@ -22,7 +23,7 @@ public sealed interface RaftEvent {
             @Nullable ReplicaKey addressee)
             implements RaftEvent {}
 
-    /// @param leaderEndpoints empty when the sender did not say
+    /// @param leaderEndpoints empty if the request has no endpoints
     record BeginEpochRequested(
             long replyTo,
             int leaderId,
@@ -31,7 +32,7 @@ public sealed interface RaftEvent {
             @Nullable ReplicaKey addressee)
             implements RaftEvent {}
 
-    /// @param preferred who should stand next, best first
+    /// @param preferred the preferred successors, best first
     record EndEpochRequested(
             long replyTo,
             int leaderId,
@@ -40,7 +41,7 @@ public sealed interface RaftEvent {
             List<ReplicaKey> preferred)
             implements RaftEvent {}
 
-    /// @param highWatermark the replica's, -1 when it knows none or does not say
+    /// @param highWatermark the fetching replica's high watermark, or -1 if unknown or unspecified
     record FetchRequested(
             long replyTo,
             ReplicaKey replica,
@@ -52,7 +53,7 @@ public sealed interface RaftEvent {
             int bytesMax)
             implements RaftEvent {}
 
-    /// @param sizeBytes size of the snapshot, null when this node does not have it
+    /// @param sizeBytes the size of the snapshot, or null if this node does not have it
     record SnapshotRequested(
             long replyTo,
             ReplicaKey replica,
@@ -63,24 +64,24 @@ public sealed interface RaftEvent {
             @Nullable Long sizeBytes)
             implements RaftEvent {}
 
-    /// @param voter whose `kraft.version` range is not known yet
-    /// @param ackWhenCommitted false to be answered as soon as the new set is in the leader's log
+    /// @param voter the new voter, whose `kraft.version` range is not known yet
+    /// @param ackWhenCommitted false to respond as soon as the new voter set is in the leader's log
     record AddVoterRequested(long replyTo, VoterNode voter, boolean ackWhenCommitted)
             implements RaftEvent {}
 
     record RemoveVoterRequested(long replyTo, ReplicaKey voter) implements RaftEvent {}
 
-    /// @param voter as it describes itself
+    /// @param voter the voter as it describes itself
     record UpdateVoterRequested(long replyTo, int epoch, VoterNode voter) implements RaftEvent {}
 
-    /// This node's controller wants to raise `kraft.version`.
+    /// This node's controller requests an upgrade of `kraft.version`.
     ///
-    /// @param epoch in which it was told that it leads
-    /// @param validateOnly whether it only wants to know if it could
+    /// @param epoch the epoch in which the controller was notified that it leads
+    /// @param validateOnly whether to only validate the upgrade
     record KraftUpgradeRequested(long replyTo, int epoch, short version, boolean validateOnly)
             implements RaftEvent {}
 
-    /// @param leader what the answer says about the leader of `epoch`
+    /// @param leader the leader and epoch in the response
     record VoteAnswered(int from, long number, ErrorCode error, LeaderHint leader, boolean granted)
             implements RaftEvent {}
 
@@ -90,8 +91,8 @@ public sealed interface RaftEvent {
     record EndEpochAnswered(int from, long number, ErrorCode error, LeaderHint leader)
             implements RaftEvent {}
 
-    /// @param diverging null unless the logs part there
-    /// @param snapshot null unless it must be fetched first
+    /// @param diverging the diverging epoch and its end offset, or null if the logs match
+    /// @param snapshot the snapshot that must be fetched first, or null
     record FetchAnswered(
             int from,
             long number,
@@ -103,7 +104,7 @@ public sealed interface RaftEvent {
             RecordBytes records)
             implements RaftEvent {}
 
-    /// @param sizeBytes of the whole snapshot
+    /// @param sizeBytes the size of the whole snapshot
     record SnapshotAnswered(
             int from,
             long number,
@@ -115,20 +116,22 @@ public sealed interface RaftEvent {
             RecordBytes bytes)
             implements RaftEvent {}
 
-    /// The answer to [Effect.Request.Versions]; a range of 0 to 0 when it says none.
+    /// The response to [Effect.Request.Versions]. The range is 0 to 0 if the response does not list
+    /// `kraft.version`.
     record VersionsAnswered(
             int from, long number, ErrorCode error, short kraftVersionMin, short kraftVersionMax)
             implements RaftEvent {}
 
-    /// The answer to a request by which this replica changes its own place among the voters.
+    /// The response to this replica's request to add, remove or update its own voter entry.
     ///
-    /// @param leader null when the answer does not say
+    /// @param leader null if the response has no leader information
     record MembershipAnswered(int from, long number, ErrorCode error, @Nullable LeaderHint leader)
             implements RaftEvent {}
 
-    /// A request got no answer.
+    /// A request failed without a response.
     ///
-    /// @param refused whether the peer's address refused the connection: nobody listens there
+    /// @param refused whether the connection was refused, which means that nothing listens at the
+    ///   peer's address
     record RequestFailed(int from, long number, boolean refused) implements RaftEvent {}
 
     /// The leader's log has grown to `endOffset`.
@@ -137,18 +140,19 @@ public sealed interface RaftEvent {
     /// The log is durable up to `endOffset`.
     record Flushed(long endOffset) implements RaftEvent {}
 
-    /// A voter set or `kraft.version` lies in the log at `offset`.
+    /// The log contains a voter set at `offset`. [KraftVersionRead] reports a `kraft.version`
+    /// record in the same way.
     record VotersRead(long offset, VoterSet voters) implements RaftEvent {}
 
     record KraftVersionRead(long offset, short version) implements RaftEvent {}
 
-    /// The leader's node asks it to step down, if it still leads in `epoch`.
+    /// The local node requests that this replica resign, if it is still the leader in `epoch`.
     record ResignRequested(int epoch) implements RaftEvent {}
 
-    /// The node goes down: a leader resigns, and from now on this replica stands for nothing. It
-    /// still votes and follows until it is gone.
+    /// The node is shutting down. A leader resigns, and the replica no longer runs for election. It
+    /// still votes and follows until it is closed.
     record ShutdownRequested() implements RaftEvent {}
 
-    /// @param endpoints empty when the answer did not say
+    /// @param endpoints empty if the message has no leader endpoints
     record LeaderHint(int leaderId, int epoch, List<QuorumEndpoint> endpoints) {}
 }

@@ -2,11 +2,11 @@ package dev.odradek.raft.core;
 
 import dev.odradek.wire.codec.Uuid;
 
-/// A replica of the metadata log: a node and the directory it keeps the log in. A node that was
-/// formatted anew is another replica. Source: KIP-853.
+/// Identifies a replica of the metadata log by its node and its log directory. A reformatted node
+/// is a different replica. Source: KIP-853.
 ///
-/// @param id node id; -1 for a follower that gave none
-/// @param directoryId [Uuid#ZERO] when it is not known, as with `kraft.version` 0
+/// @param id the node ID; -1 for a fetcher that sent none
+/// @param directoryId [Uuid#ZERO] if unknown, as with `kraft.version` 0
 public record ReplicaKey(int id, Uuid directoryId) implements Comparable<ReplicaKey> {
     public static ReplicaKey of(int id) {
         return new ReplicaKey(id, Uuid.ZERO);
@@ -16,7 +16,8 @@ public record ReplicaKey(int id, Uuid directoryId) implements Comparable<Replica
         return !directoryId.isZero();
     }
 
-    /// Whether `other` is this replica; a key without a directory stands for any of its node.
+    /// Whether `other` is this replica. A key without a directory ID matches any key of the same
+    /// node.
     public boolean admits(ReplicaKey other) {
         return id == other.id && (!hasDirectoryId() || directoryId.equals(other.directoryId));
     }

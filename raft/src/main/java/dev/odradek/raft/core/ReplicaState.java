@@ -2,8 +2,8 @@ package dev.odradek.raft.core;
 
 import java.util.List;
 
-/// How far a replica is, as the leader knows. Times are in the core's milliseconds; -1 for never.
-/// Source: Kafka class LeaderState.ReplicaState.
+/// The progress of a replica, as the leader sees it. Times are in milliseconds on the core's clock,
+/// and -1 means never. Source: Kafka class LeaderState.ReplicaState.
 public final class ReplicaState {
     private ReplicaKey key;
     private List<QuorumEndpoint> endpoints;
@@ -25,7 +25,7 @@ public final class ReplicaState {
         return endpoints;
     }
 
-    /// Up to where the replica's log is known to be durable; -1 while nothing is known.
+    /// Returns the offset up to which the replica's log is known to be durable, or -1 if unknown.
     public long endOffset() {
         return endOffset;
     }
@@ -34,7 +34,8 @@ public final class ReplicaState {
         return lastFetchMs;
     }
 
-    /// When it last had everything that the leader had; -1 for never.
+    /// Returns the last time at which the replica had all of the leader's records, or -1 if it
+    /// never had.
     public long lastCaughtUpMs() {
         return lastCaughtUpMs;
     }
@@ -52,7 +53,7 @@ public final class ReplicaState {
         if (offset >= leaderEnd) {
             lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
         } else if (leaderEndAtLastFetch > 0 && offset >= leaderEndAtLastFetch) {
-            // It has all that there was when it last asked.
+            // The replica has everything that the leader had at its previous fetch.
             lastCaughtUpMs = Math.max(lastCaughtUpMs, lastFetchMs);
         }
         leaderEndAtLastFetch = leaderEnd;

@@ -3,7 +3,7 @@ package dev.odradek.raft.core;
 import java.util.List;
 import java.util.TreeMap;
 
-/// One request at a time to each replica, with a back-off after failures. Source: Kafka class
+/// Allows one in-flight request per replica, with a backoff after failures. Source: Kafka class
 /// RequestManager.
 final class RequestManager {
     private final int localId;
@@ -20,12 +20,13 @@ final class RequestManager {
         this.effects = effects;
     }
 
-    /// @param number of the request that is out; 0 for none
+    /// @param number the number of the in-flight request, or 0
     private record Connection(long number, long readyAtMs) {}
 
-    /// Sends a request unless another one is out, the back-off runs, or there is no address.
+    /// Sends a request unless another is in flight, the backoff has not elapsed, or there is no
+    /// endpoint.
     ///
-    /// @return whether it was sent
+    /// @return whether the request was sent
     boolean sendIfReady(
             int to, List<QuorumEndpoint> endpoints, Effect.Request request, long nowMs) {
         if (endpoints.isEmpty() || to == localId || !isReady(to, nowMs)) {
@@ -35,32 +36,32 @@ final class RequestManager {
         return true;
     }
 
-    /// @return number of the request
+    /// @return the number of the request
     long sent(int to, long nowMs) {
         long number = ++lastNumber;
         connections.put(to, new Connection(number, nowMs + requestTimeoutMs));
         return number;
     }
 
-    /// Whether a request may go out. One without an answer in time counts as failed.
+    /// Whether a request may be sent. A timed-out request counts as failed.
     boolean isReady(int to, long nowMs) {
         Connection connection = connections.get(to);
         return connection == null || nowMs >= connection.readyAtMs;
     }
 
-    /// When [#isReady] will hold at the latest.
+    /// Returns the latest time at which [#isReady] becomes true.
     long readyAtMs(int to) {
         Connection connection = connections.get(to);
         return connection == null ? 0 : connection.readyAtMs;
     }
 
-    /// Whether a request is out that has not been answered.
+    /// Whether a request is in flight.
     boolean isWaitingFor(int to) {
         Connection connection = connections.get(to);
         return connection != null && connection.number != 0;
     }
 
-    /// @return false when this is no answer to the request that is out
+    /// @return false if the response does not belong to the in-flight request
     boolean answered(int from, long number, boolean success, long nowMs) {
         Connection connection = connections.get(from);
         if (connection == null || connection.number != number) {
@@ -70,7 +71,7 @@ final class RequestManager {
         return true;
     }
 
-    /// Gives up on requests without an answer in time.
+    /// Fails the requests that have timed out.
     void expire(long nowMs) {
         connections.replaceAll((_, connection) ->
                 connection.number != 0 && nowMs >= connection.readyAtMs
@@ -78,7 +79,7 @@ final class RequestManager {
                         : connection);
     }
 
-    /// Forgets all requests: their answers no longer count.
+    /// Abandons all requests, so that their responses are ignored.
     void reset() {
         connections.clear();
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica is at the moment. An observer is Unattached or Follower and no voter.
+/// The current role of a replica. An observer is a non-voter in the Unattached or Follower role.
 ///
 /// ```
 /// Unattached --election timeout--> Prospective --pre-votes--> Candidate --votes--> Leader
@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 sealed interface Role {
     int epoch();
 
-    /// Node id of the epoch's leader, or [ElectionState#NO_LEADER].
+    /// Returns the node ID of the epoch's leader, or [ElectionState#NO_LEADER].
     int leaderId();
 
-    /// Where the leader listens; empty when that is not known.
+    /// Returns the leader's endpoints, or an empty list if they are unknown.
     List<QuorumEndpoint> leaderEndpoints();
 
-    /// Whom this replica voted for in the epoch; null for nobody.
+    /// Returns the candidate that this replica voted for in this epoch, or null.
     @Nullable ReplicaKey voted();
 
-    /// Knows an epoch and no leader to follow, though perhaps its id.
+    /// Knows the epoch but has no leader to follow, although it may know the leader's ID.
     record Unattached(int epoch, int leaderId, @Nullable ReplicaKey voted, long electionDeadlineMs)
             implements Role {
         @Override
@@ -37,7 +37,7 @@ sealed interface Role {
         }
     }
 
-    /// Asks whether it could win an election, without disturbing anyone.
+    /// Runs a pre-vote to find out whether it could win an election, without disrupting the quorum.
     record Prospective(
             int epoch,
             int leaderId,
@@ -47,9 +47,9 @@ sealed interface Role {
             long electionDeadlineMs)
             implements Role {}
 
-    /// Stands for election.
+    /// Runs for election.
     ///
-    /// @param voted itself
+    /// @param voted this replica
     record Candidate(int epoch, ReplicaKey voted, Ballot ballot, long electionDeadlineMs)
             implements Role {
         @Override
@@ -63,11 +63,11 @@ sealed interface Role {
         }
     }
 
-    /// Leads.
+    /// Leads the epoch.
     ///
     /// @param local this replica
-    /// @param fetches that wait for something new
-    /// @param voterChange the one that is being made
+    /// @param fetches the delayed fetches
+    /// @param voterChange the voter change in progress
     record Leader(
             int epoch,
             VoterNode local,
@@ -93,9 +93,9 @@ sealed interface Role {
 
     /// Fetches from the leader.
     ///
-    /// @param hasFetched whether the leader answered in this epoch, and nothing has cast doubt on
-    ///   it since
-    /// @param download the snapshot it is fetching; null for none
+    /// @param hasFetched whether the leader has responded in this epoch, and has not failed or
+    ///   resigned since
+    /// @param download the snapshot download in progress, or null
     record Follower(
             int epoch,
             int leaderId,
@@ -110,7 +110,8 @@ sealed interface Role {
                     epoch, leaderId, leaderEndpoints, voted, true, deadlineMs, download);
         }
 
-        /// The leader gave no answer, or says that it leads no more: others may stand now.
+        /// Returns the role after the leader failed to respond or resigned. The follower then
+        /// grants pre-votes.
         Follower doubted(long deadlineMs) {
             return new Follower(
                     epoch, leaderId, leaderEndpoints, voted, false, deadlineMs, download);
@@ -122,11 +123,11 @@ sealed interface Role {
         }
     }
 
-    /// Was the leader of the epoch and tells the others to elect the next.
+    /// Was the leader of the epoch, and notifies the other voters so that they elect a successor.
     ///
     /// @param local this replica
-    /// @param unacked ids of the voters that have not confirmed it
-    /// @param preferred who should stand next, best first
+    /// @param unacked the IDs of the voters that have not acknowledged the resignation
+    /// @param preferred the preferred successors, best first
     record Resigned(
             int epoch,
             VoterNode local,
@@ -156,6 +157,6 @@ sealed interface Role {
         }
     }
 
-    /// @param position bytes of the snapshot that are here
+    /// @param position the number of bytes downloaded so far
     record Download(OffsetAndEpoch id, long position) {}
 }

@@ -4,7 +4,7 @@ import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the current step wants done, in order.
+/// Collects the effects of the current step, in order.
 final class StepEffects {
     private final List<Effect> effects = new ArrayList<>();
     private boolean changesLog;
@@ -22,13 +22,14 @@ final class StepEffects {
         effects.add(effect);
     }
 
-    /// Adds an effect after which the log ends elsewhere.
+    /// Adds an effect that changes the log end offset.
     void changeLog(Effect effect) {
         changesLog = true;
         effects.add(effect);
     }
 
-    /// Whether the log's end is about to move: what depends on it waits for the next step.
+    /// Whether the log end offset is about to change. Work that depends on it must wait for the
+    /// next step.
     boolean changesLog() {
         return changesLog;
     }
@@ -41,7 +42,7 @@ final class StepEffects {
         answer(replyTo, new Effect.Reply.Refused(error));
     }
 
-    /// Refuses a change to the voters and says why.
+    /// Rejects a voter change with an error message.
     void decline(long replyTo, ErrorCode error, String why) {
         answer(replyTo, new Effect.Reply.Declined(error, why));
     }

@@ -2,24 +2,25 @@ package dev.odradek.raft.core;
 
 import dev.odradek.raft.record.OffsetAndEpoch;
 
-/// Whether a replica may go on fetching where it wants to, and if not, what it needs first. Source:
-/// KIP-595 (diverging epochs), KIP-630 (snapshots), Kafka class ValidOffsetAndEpoch.
+/// The result of validating a replica's fetch position: whether it may continue there, or what it
+/// must do first. Source: KIP-595 (diverging epochs), KIP-630 (snapshots), Kafka class
+/// ValidOffsetAndEpoch.
 public sealed interface ValidOffsetAndEpoch {
     /// The replica's log is a prefix of the leader's.
     record Valid() implements ValidOffsetAndEpoch {}
 
-    /// The logs part at or before `end`.
+    /// The logs diverge at or before `end`.
     record Diverging(OffsetAndEpoch end) implements ValidOffsetAndEpoch {}
 
-    /// The log no longer reaches that far back.
+    /// The leader's log no longer contains the position, so the replica needs a snapshot.
     record Snapshot(OffsetAndEpoch id) implements ValidOffsetAndEpoch {}
 
-    /// @param offset where the replica wants to read, at least 0
-    /// @param lastEpoch epoch of the record before it in the replica's log, at least 0
+    /// @param offset the fetch offset, at least 0
+    /// @param lastEpoch the epoch of the preceding record in the replica's log, at least 0
     static ValidOffsetAndEpoch of(LogView log, long offset, int lastEpoch) {
         OffsetAndEpoch latest = log.latestSnapshot();
         if (offset == 0 && latest != null && !latest.equals(OffsetAndEpoch.ZERO)) {
-            // A snapshot is the shorter way for who has nothing.
+            // An empty replica catches up faster from a snapshot.
             return new Snapshot(latest);
         }
         long start = log.startOffset();

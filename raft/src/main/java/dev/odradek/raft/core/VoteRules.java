@@ -2,12 +2,12 @@ package dev.odradek.raft.core;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whether a replica in a role gives its vote. Source: KIP-595, KIP-996 and Kafka's EpochState
-/// classes at 4.3.1.
+/// Decides whether a replica grants its vote, depending on its role. Source: KIP-595, KIP-996 and
+/// Kafka's EpochState classes at 4.3.1.
 final class VoteRules {
     private VoteRules() {}
 
-    /// @param upToDate whether the candidate's log ends at or after ours
+    /// @param upToDate whether the candidate's log is at least as up to date as the local log
     static boolean grants(Role role, ReplicaKey candidate, boolean upToDate, boolean preVote) {
         return switch (role) {
             case Role.Unattached r ->

@@ -4,11 +4,11 @@ import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes to the voter set, as the leader makes them: one at a time, since two that overlap could
-/// have majorities without a common voter. The next one is refused until the last one is committed,
-/// even when nobody waits for that any more.
+/// The leader's handling of voter set changes. Changes run one at a time, because overlapping
+/// changes could produce disjoint majorities. A new change is rejected until the previous one is
+/// committed, even if no request waits for it any longer.
 ///
-/// Source: KIP-853; order of the checks and codes as Kafka 4.3.1 has them.
+/// Source: KIP-853; the order of the checks and the error codes follow Kafka 4.3.1.
 final class VoterChanges {
     private static final long CAUGHT_UP_WITHIN_MS = 3_600_000;
     private static final short WITH_VOTERS_IN_LOG = 1;
@@ -26,7 +26,7 @@ final class VoterChanges {
         this.effects = effects;
     }
 
-    // ---- requests ----
+    // --- Requests --------------------------------------------------------------------------------
 
     void onAddRequested(RaftEvent.AddVoterRequested e, long nowMs) {
         VoterNode voter = e.voter();
@@ -36,14 +36,17 @@ final class VoterChanges {
             effects.decline(
                     e.replyTo(),
                     ErrorCode.INVALID_REQUEST,
-                    "a voter needs an id, a directory id and an endpoint on the first controller"
-                            + " listener");
+                    "A voter must have an ID, a directory ID and an endpoint for the first"
+                            + " controller listener");
         } else if (mayChange(e.replyTo(), leader)) {
             if (state.voters().get(voter.key().id()) != null) {
                 effects.decline(
                         e.replyTo(),
                         ErrorCode.DUPLICATE_VOTER,
-                        "node " + voter.key().id() + " is one of " + state.voters());
+                        "Node "
+                                + voter.key().id()
+                                + " is already in the voter set "
+                                + state.voters());
             } else if (requests.sendIfReady(
                     voter.key().id(), voter.endpoints(), new Effect.Request.Versions(), nowMs)) {
                 leader.voterChange()
@@ -57,7 +60,9 @@ final class VoterChanges {
                 effects.decline(
                         e.replyTo(),
                         ErrorCode.REQUEST_TIMED_OUT,
-                        "voter " + voter.key() + " cannot be asked at the moment");
+                        "Cannot send an ApiVersions request to the new voter "
+                                + voter.key()
+                                + " right now; retry later");
             }
         }
     }
@@ -69,14 +74,14 @@ final class VoterChanges {
             effects.decline(
                     e.replyTo(),
                     ErrorCode.INVALID_REQUEST,
-                    "a voter is removed by its id and its directory id");
+                    "Removing a voter requires both its ID and its directory ID");
         } else if (mayChange(e.replyTo(), leader)) {
             VoterSet voters = state.voters();
             if (!voters.contains(e.voter()) || voters.size() == 1) {
                 effects.decline(
                         e.replyTo(),
                         ErrorCode.VOTER_NOT_FOUND,
-                        "cannot remove " + e.voter() + " from " + voters);
+                        "Cannot remove voter " + e.voter() + " from the voter set " + voters);
             } else {
                 leader.voterChange().write(e.replyTo(), nowMs + config.requestTimeoutMs(), false);
                 effects.changeLog(new Effect.AppendVoters(voters.minus(e.voter())));
@@ -122,7 +127,7 @@ final class VoterChanges {
         }
     }
 
-    /// Raises `kraft.version` to 1, and with it puts the voters into the log.
+    /// Upgrades `kraft.version` to 1, which also writes the voters to the log.
     void onUpgradeRequested(RaftEvent.KraftUpgradeRequested e, long nowMs) {
         short current = state.kraftVersion();
         if (!(state.role() instanceof Role.Leader leader) || leader.epoch() != e.epoch()) {
@@ -134,7 +139,7 @@ final class VoterChanges {
             effects.decline(
                     e.replyTo(),
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the leader has to commit another change first");
+                    "The leader must commit an earlier change first; retry later");
         } else {
             VoterSet voters = leader.state().describedVoters();
             String hindrance = hindrance(voters, current, e.version());
@@ -151,20 +156,21 @@ final class VoterChanges {
 
     private static @Nullable String hindrance(VoterSet voters, short current, short version) {
         if (version < current || version > WITH_VOTERS_IN_LOG) {
-            return "kraft.version cannot go from " + current + " to " + version;
+            return "Cannot change kraft.version from " + current + " to " + version;
         }
         for (VoterNode voter : voters.voters()) {
             if (!voter.key().hasDirectoryId()) {
-                return "voter " + voter.key() + " has not told its directory id yet";
+                return "Voter " + voter.key() + " has not reported its directory ID yet";
             }
             if (!voter.supportsKraftVersion(version)) {
-                return "voter " + voter.key() + " does not know kraft.version " + version;
+                return "Voter " + voter.key() + " does not support kraft.version " + version;
             }
         }
         return null;
     }
 
-    /// Replicas reach each other by the first of `controller.listener.names`.
+    /// Whether a voter lacks an ID, a directory ID, or an endpoint for the first of
+    /// `controller.listener.names`, through which replicas connect to each other.
     private boolean isMalformed(VoterNode voter) {
         List<QuorumEndpoint> own = config.local().endpoints();
         String listener = own.isEmpty() ? "" : own.getFirst().listener();
@@ -178,23 +184,24 @@ final class VoterChanges {
             effects.decline(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the leader is busy with another voter change");
+                    "Another voter change is in progress; retry later");
         } else if (leader.state().highWatermark() == LeaderState.UNKNOWN) {
             effects.decline(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the leader has not committed anything in its epoch yet");
+                    "The leader has not committed a record in its epoch yet; retry later");
         } else if (!hasVotersInLog()) {
             effects.decline(
                     replyTo,
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "voters can be changed from kraft.version 1 on, and it is "
+                    "Changing voters requires kraft.version 1 or higher, but the current"
+                            + " version is "
                             + state.kraftVersion());
         } else if (!state.isVoterSetCommitted(leader)) {
             effects.decline(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "the last voter change is not committed yet");
+                    "The previous voter change is not committed yet; retry later");
         } else {
             return true;
         }
@@ -205,7 +212,7 @@ final class VoterChanges {
         return state.kraftVersion() >= WITH_VOTERS_IN_LOG;
     }
 
-    // ---- the new voter's versions ----
+    // --- ApiVersions response of the new voter ---------------------------------------------------
 
     void onVersionsAnswered(RaftEvent.VersionsAnswered e, long nowMs) {
         if (!requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)
@@ -226,15 +233,19 @@ final class VoterChanges {
         short kraftVersion = state.kraftVersion();
         if (e.error() != ErrorCode.NONE) {
             change.finish(
-                    ErrorCode.REQUEST_TIMED_OUT, "voter " + voter.key() + " answers " + e.error());
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "The ApiVersions request to voter "
+                            + voter.key()
+                            + " failed with "
+                            + e.error());
         } else if (!voter.supportsKraftVersion(kraftVersion)) {
             change.finish(
                     ErrorCode.INVALID_REQUEST,
-                    "voter " + voter.key() + " does not know kraft.version " + kraftVersion);
+                    "Voter " + voter.key() + " does not support kraft.version " + kraftVersion);
         } else if (!leader.state().hasObserverCaughtUp(voter.key(), nowMs - CAUGHT_UP_WITHIN_MS)) {
             change.finish(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    "voter " + voter.key() + " has not got all of the log yet");
+                    "Voter " + voter.key() + " has not caught up with the leader's log yet");
         } else {
             change.write(asking.replyTo(), asking.deadlineMs(), !asking.ackWhenCommitted());
             if (!asking.ackWhenCommitted()) {
@@ -250,7 +261,7 @@ final class VoterChanges {
             leader.voterChange()
                     .finish(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "voter " + asking.voter().key() + " does not answer at its endpoint");
+                            "Voter " + asking.voter().key() + " did not respond at its endpoint");
         }
     }
 }

@@ -4,28 +4,29 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The voter sets and `kraft.version`s that the log holds, by offset: the last one in the log
-/// counts, committed or not; truncation takes back what it cut off. Without one in the log the
-/// voters are those of `controller.quorum.voters`. Source: KIP-853.
+/// The voter sets and `kraft.version` values in the log, by offset. The last entry is in effect
+/// whether or not it is committed, and truncation removes entries. If the log has no voter set,
+/// `controller.quorum.voters` applies. Source: KIP-853.
 public final class VoterHistory {
-    /// Where entries from the snapshot that formatting wrote stand: before the first record.
+    /// The offset of entries from the bootstrap snapshot, which precede the first record.
     public static final long BOOTSTRAP_OFFSET = -1;
 
     private final VoterSet staticVoters;
     private final TreeMap<Long, VoterSet> voters = new TreeMap<>();
     private final TreeMap<Long, Short> kraftVersions = new TreeMap<>();
 
-    /// @param staticVoters empty when `controller.quorum.voters` is not set
+    /// @param staticVoters empty if `controller.quorum.voters` is not set
     public VoterHistory(VoterSet staticVoters) {
         this.staticVoters = staticVoters;
     }
 
-    /// @param offset of the record; for one in a snapshot the last offset that it stands for
+    /// @param offset the offset of the record; for a record in a snapshot, the last offset that the
+    ///   snapshot covers
     public void votersAt(long offset, VoterSet set) {
         voters.put(offset, set);
     }
 
-    /// @param offset as for voters
+    /// @param offset as in [#votersAt]
     public void kraftVersionAt(long offset, short version) {
         kraftVersions.put(offset, version);
     }
@@ -34,7 +35,7 @@ public final class VoterHistory {
         return voters.isEmpty() ? staticVoters : voters.lastEntry().getValue();
     }
 
-    /// Offset of the last voter set, null when none is in the log.
+    /// Returns the offset of the last voter set, or null if the log has no voter set.
     public @Nullable Long lastOffset() {
         return voters.isEmpty() ? null : voters.lastKey();
     }
@@ -43,25 +44,26 @@ public final class VoterHistory {
         return kraftVersions.isEmpty() ? 0 : kraftVersions.lastEntry().getValue();
     }
 
-    /// The voters that a snapshot up to `endOffset` must hold; null when the log has none.
+    /// Returns the voters for a snapshot that ends at `endOffset`, or null if the log has no voter
+    /// set before it.
     public @Nullable VoterSet before(long endOffset) {
         Map.Entry<Long, VoterSet> entry = voters.lowerEntry(endOffset);
         return entry == null ? null : entry.getValue();
     }
 
-    /// The `kraft.version` that a snapshot up to `endOffset` must hold.
+    /// Returns the `kraft.version` for a snapshot that ends at `endOffset`.
     public short kraftVersionBefore(long endOffset) {
         Map.Entry<Long, Short> entry = kraftVersions.lowerEntry(endOffset);
         return entry == null ? 0 : entry.getValue();
     }
 
-    /// Takes back what lay at `endOffset` and later.
+    /// Removes the entries at `endOffset` and later.
     public void truncate(long endOffset) {
         voters.tailMap(endOffset, true).clear();
         kraftVersions.tailMap(endOffset, true).clear();
     }
 
-    /// Forgets everything, before a snapshot replaces it.
+    /// Removes all entries, before a snapshot replaces them.
     public void clear() {
         voters.clear();
         kraftVersions.clear();

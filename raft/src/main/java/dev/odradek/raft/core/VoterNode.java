@@ -5,12 +5,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A voter as `KRaftVotersRecord` describes it. Descriptions are equal whatever the order of their
-/// endpoints: Apache Kafka's leaders write them in another one than they were told.
+/// A voter as `KRaftVotersRecord` describes it. Equality ignores the order of the endpoints,
+/// because Apache Kafka's leaders write them in a different order than they receive them.
 ///
-/// @param endpoints its listeners in the record's order; empty when not known
-/// @param kraftVersionMin lowest `kraft.version` that the voter's software knows
-/// @param kraftVersionMax highest one
+/// @param endpoints the listeners in record order; empty if unknown
+/// @param kraftVersionMin the lowest `kraft.version` that the voter supports
+/// @param kraftVersionMax the highest `kraft.version` that the voter supports
 public record VoterNode(
         ReplicaKey key,
         List<QuorumEndpoint> endpoints,
@@ -20,7 +20,7 @@ public record VoterNode(
         endpoints = List.copyOf(endpoints);
     }
 
-    /// A voter of `controller.quorum.voters`, of which only id and address are known.
+    /// Creates a voter from `controller.quorum.voters`, which provides only an ID and an address.
     public static VoterNode ofStatic(int id, QuorumEndpoint endpoint) {
         return new VoterNode(ReplicaKey.of(id), List.of(endpoint), (short) 0, (short) 0);
     }

@@ -8,22 +8,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The voters of the quorum, by node id. Immutable. Source: KIP-853, Kafka class VoterSet.
+/// The voters of the quorum, by node ID. Immutable. Source: KIP-853, Kafka class VoterSet.
 public final class VoterSet {
     public static final VoterSet EMPTY = new VoterSet(List.of());
 
     private final TreeMap<Integer, VoterNode> byId = new TreeMap<>();
 
-    /// @throws IllegalArgumentException when two have the same node id
+    /// @throws IllegalArgumentException if two voters have the same node ID
     public VoterSet(Collection<VoterNode> voters) {
         for (VoterNode voter : voters) {
             if (byId.put(voter.key().id(), voter) != null) {
-                throw new IllegalArgumentException("two voters with id " + voter.key().id());
+                throw new IllegalArgumentException("Duplicate voter ID " + voter.key().id());
             }
         }
     }
 
-    /// In the order of their ids.
+    /// Returns the voters, sorted by ID.
     public Collection<VoterNode> voters() {
         return Collections.unmodifiableCollection(byId.values());
     }
@@ -44,8 +44,8 @@ public final class VoterSet {
         return byId.get(id);
     }
 
-    /// Whether the replica is a voter; where the set does not know the voter's directory, its node
-    /// id decides.
+    /// Whether the replica is a voter. If the set does not know the voter's directory ID, only the
+    /// node ID is compared.
     public boolean contains(ReplicaKey replica) {
         VoterNode voter = byId.get(replica.id());
         return voter != null && voter.key().admits(replica);
@@ -55,14 +55,14 @@ public final class VoterSet {
         return byId.size() == 1 && contains(replica);
     }
 
-    /// The endpoints of a voter; empty when it is none.
+    /// Returns the endpoints of a voter, or an empty list if the node is not a voter.
     public List<QuorumEndpoint> endpoints(int id) {
         VoterNode voter = byId.get(id);
         return voter == null ? List.of() : voter.endpoints();
     }
 
-    /// This set with the voter of that id described anew, in whichever directory; or itself when
-    /// there is none.
+    /// Returns a set in which `voter` replaces the voter with the same node ID, regardless of its
+    /// directory ID. Returns this set if there is no such voter.
     public VoterSet describing(VoterNode voter) {
         if (get(voter.key().id()) == null) {
             return this;
@@ -72,16 +72,16 @@ public final class VoterSet {
         return new VoterSet(changed.values());
     }
 
-    /// This set and one more voter.
+    /// Returns this set with a voter added.
     ///
-    /// @throws IllegalArgumentException when its id is taken
+    /// @throws IllegalArgumentException if the node ID is already in the set
     public VoterSet plus(VoterNode voter) {
         var more = new java.util.ArrayList<>(byId.values());
         more.add(voter);
         return new VoterSet(more);
     }
 
-    /// This set without the replica, or itself when that is no voter.
+    /// Returns this set without the replica, or this set if the replica is not a voter.
     public VoterSet minus(ReplicaKey replica) {
         if (!contains(replica)) {
             return this;

@@ -1,8 +1,8 @@
-/// The consensus core of KRaft, pure: an event and the time in, effects out. It decides who may
-/// vote, lead and truncate and what is committed; it reads the log's shape through [LogView] and
-/// never does anything itself.
+/// The KRaft consensus core, a pure state machine that turns an event and the current time into
+/// effects. It decides voting, leadership, truncation and commits. It inspects the log through
+/// [LogView] and performs no I/O.
 ///
-/// Threads: one owner, the driver's queue.
+/// Threads: owned by the driver's queue.
 @NullMarked
 package dev.odradek.raft.core;
 

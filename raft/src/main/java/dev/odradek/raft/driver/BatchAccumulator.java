@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what the leader is to append: offsets are given out at once, the bytes are taken by the
-/// quorum's queue when it gets to it. What came in while it was busy, with an fsync above all, goes
-/// out together. Guarded by its own lock, held for the copying of records. Source: Kafka class
-/// BatchAccumulator.
+/// Accumulates the records that the leader appends. Offsets are assigned immediately, and the
+/// quorum's queue drains the bytes later. Records that arrive while the queue is busy, typically
+/// with an fsync, are written together. Guarded by its own lock, which is held while records are
+/// copied. Source: Kafka class BatchAccumulator.
 final class BatchAccumulator {
     private static final int NOT_LEADING = -1;
 
@@ -29,10 +29,10 @@ final class BatchAccumulator {
     private int epoch = NOT_LEADING;
     private long nextOffset;
 
-    /// A batch that is to be appended.
+    /// A batch that is ready to be appended.
     record CompletedBatch(MetadataBatch batch, ByteBuf bytes) {}
 
-    /// From now on records of `epoch` are taken, the first at `offset`.
+    /// Starts accepting records for `epoch`, the first at `offset`.
     void begin(int epoch, long offset) {
         lock.lock();
         try {
@@ -43,7 +43,7 @@ final class BatchAccumulator {
         }
     }
 
-    /// No more records are taken; those that are not in the log yet are dropped.
+    /// Stops accepting records, and drops those that are not in the log yet.
     void end() {
         lock.lock();
         try {
@@ -55,11 +55,11 @@ final class BatchAccumulator {
         }
     }
 
-    /// @param nowMs timestamp for a batch that begins with these records
-    /// @return offset of the last record; -1 when records of this epoch are not taken
-    /// @throws BatchTooLargeException when they do not fit into one batch
+    /// @param nowMs the timestamp of a batch that starts with these records
+    /// @return the offset of the last record, or -1 if records are not accepted for this epoch
+    /// @throws BatchTooLargeException if the records do not fit into one batch
     long append(int epoch, List<VersionedRecord> records, long nowMs) {
-        Invariant.check(!records.isEmpty(), "append of nothing");
+        Invariant.check(!records.isEmpty(), "append of an empty list of records");
         ByteBuf values = Unpooled.buffer();
         int[] ends = new int[records.size()];
         for (int i = 0; i < ends.length; i++) {
@@ -80,10 +80,10 @@ final class BatchAccumulator {
         }
     }
 
-    /// Appends control records as one batch, after all that was taken before.
+    /// Appends control records as one batch, after all previously accepted records.
     ///
-    /// @param nowMs timestamp of the batch
-    /// @return false when records are not taken
+    /// @param nowMs the timestamp of the batch
+    /// @return false if records are not being accepted
     boolean appendControl(List<QuorumRecord> records, long nowMs) {
         lock.lock();
         try {
@@ -132,7 +132,7 @@ final class BatchAccumulator {
         return batch;
     }
 
-    /// Takes all batches, in order; the next records begin a new one.
+    /// Removes and returns all batches in order. The next records start a new batch.
     List<CompletedBatch> drain() {
         lock.lock();
         try {
@@ -160,7 +160,7 @@ final class BatchAccumulator {
     }
 
     private static final class OpenBatch {
-        // More than length, attributes, deltas and sizes of a record can take.
+        // An upper bound on the bytes of a record's length, attributes, deltas and sizes.
         private static final int RECORD_OVERHEAD_BYTES_MAX = 32;
 
         private final int epoch;

@@ -1,8 +1,9 @@
 package dev.odradek.raft.driver;
 
-/// Records that must commit together are more than one batch can hold; nothing was appended.
+/// Thrown if records that must be committed together do not fit into one batch. Nothing was
+/// appended.
 public final class BatchTooLargeException extends RuntimeException {
     public BatchTooLargeException(int sizeBytes, int sizeBytesMax) {
-        super("batch of " + sizeBytes + " bytes, at most " + sizeBytesMax + " fit");
+        super("The batch size of " + sizeBytes + " bytes exceeds the maximum of " + sizeBytesMax);
     }
 }

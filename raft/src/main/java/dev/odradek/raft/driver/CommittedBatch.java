@@ -5,12 +5,12 @@ import java.util.List;
 
 /// One committed batch of the metadata log, or one batch of a snapshot.
 ///
-/// @param baseOffset offset of the first record; in a snapshot it counts from 0
-/// @param lastOffset offset of the last record, control records included
-/// @param epoch leader epoch in which it was appended
-/// @param appendTimestampMs when it was appended, Unix epoch ms
+/// @param baseOffset the offset of the first record; offsets in a snapshot start at 0
+/// @param lastOffset the offset of the last record, including control records
+/// @param epoch the leader epoch in which the batch was appended
+/// @param appendTimestampMs the append time, in milliseconds since the epoch
 /// @param records the metadata records; empty for a control batch
-/// @param sizeBytes size of the batch in the log
+/// @param sizeBytes the size of the batch in the log
 public record CommittedBatch(
         long baseOffset,
         long lastOffset,

@@ -20,8 +20,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Turns requests of other replicas into events of the core. Null stands for a request that is not
-/// about partition 0 of the metadata topic and nothing else.
+/// Converts requests from other replicas into core events. The methods return null unless the
+/// request is for exactly one partition: partition 0 of the metadata topic.
 final class InboundRequests {
     private static final int PARTITION = 0;
 
@@ -176,8 +176,8 @@ final class InboundRequests {
                         request.kRaftVersionFeature().maxSupportedVersion()));
     }
 
-    /// The partition asked about when there is exactly one and it is another than the metadata
-    /// log's; null otherwise.
+    /// Returns the requested partition if there is exactly one and it is not the metadata
+    /// partition, otherwise null.
     static FetchSnapshotRequest.@Nullable PartitionSnapshot unknownPartition(
             FetchSnapshotRequest request) {
         FetchSnapshotRequest.PartitionSnapshot p = onlyPartition(request);

@@ -22,14 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns what came of requests to other replicas into events of the core. An answer without the one
-/// partition that was asked about counts as none.
+/// Converts the outcomes of requests to other replicas into core events. A response without the
+/// requested partition counts as a failed request.
 final class InboundResponses {
     private static final String KRAFT_VERSION = "kraft.version";
 
     private InboundResponses() {}
 
-    /// The event that an outcome of a request means.
+    /// Returns the event for the outcome of a request.
     static RaftEvent event(Effect.Send send, QuorumPeers.Outcome outcome) {
         return switch (outcome) {
             case QuorumPeers.Outcome.Failed f ->
@@ -164,8 +164,9 @@ final class InboundResponses {
                 records == null ? new BufferedRecords(Unpooled.EMPTY_BUFFER) : records);
     }
 
-    /// Whether not even the first batch can be appended. Who sends such is as good as silent: it is
-    /// asked again after a while, and if it leads, others may stand.
+    /// Whether even the first batch is truncated or corrupt. The sender is then treated as
+    /// unresponsive: the fetch is retried after a backoff, and if the sender is the leader, an
+    /// election may start.
     private static boolean isDamaged(@Nullable RecordBytes records) {
         if (!(records instanceof BufferedRecords(var buffer)) || !buffer.isReadable()) {
             return false;
@@ -232,7 +233,7 @@ final class InboundResponses {
                 send.to(), send.number(), ErrorCode.of(errorCode), null);
     }
 
-    /// A response names addresses without their listener: it is the one that the request went to.
+    /// Adds a leader endpoint. Responses omit the listener name, so the request's listener is used.
     private static void add(
             List<QuorumEndpoint> endpoints,
             Effect.Send send,

@@ -3,10 +3,10 @@ package dev.odradek.raft.driver;
 import dev.odradek.raft.core.QuorumEndpoint;
 import java.util.List;
 
-/// The leader of the quorum, as far as this node knows, and the way to it.
+/// The quorum leader that this node knows, with its endpoints.
 ///
-/// @param endpoints where it listens for controllers' requests; empty when that is not known, even
-///   though the leader may be
+/// @param endpoints the leader's controller endpoints; empty if unknown, even if the leader's ID is
+///   known
 record KnownLeader(LeaderAndEpoch id, List<QuorumEndpoint> endpoints) {
     KnownLeader {
         endpoints = List.copyOf(endpoints);

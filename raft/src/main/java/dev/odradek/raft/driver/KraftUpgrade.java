@@ -3,10 +3,10 @@ package dev.odradek.raft.driver;
 import dev.odradek.raft.core.Effect;
 import dev.odradek.wire.ErrorCode;
 
-/// What became of an upgrade of `kraft.version`.
+/// The result of a `kraft.version` upgrade.
 ///
-/// @param error NONE when it is done, or could be
-/// @param message for the operator; empty when it is done
+/// @param error NONE if the upgrade, or its validation, succeeded
+/// @param message the error message for the operator; empty on success
 public record KraftUpgrade(ErrorCode error, String message) {
     static KraftUpgrade of(Effect.Reply reply) {
         return switch (reply) {

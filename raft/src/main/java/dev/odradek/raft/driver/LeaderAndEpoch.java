@@ -1,11 +1,11 @@
 package dev.odradek.raft.driver;
 
-/// Who leads the quorum, as far as this node knows.
+/// The quorum leader and epoch that this node knows.
 ///
-/// @param leaderId node id of the leader, or [#UNKNOWN_LEADER]
-/// @param epoch the epoch this node is in
+/// @param leaderId the node ID of the leader, or [#UNKNOWN_LEADER]
+/// @param epoch this node's current epoch
 public record LeaderAndEpoch(int leaderId, int epoch) {
-    /// No leader is known in the epoch.
+    /// The leader ID of an epoch without a known leader.
     public static final int UNKNOWN_LEADER = -1;
 
     public static LeaderAndEpoch unknown(int epoch) {

@@ -13,30 +13,31 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Tells the operator when the quorum has had no leader for a while, once each time: who is to make
-/// up a majority, and who of them does not answer.
+/// Logs one warning each time the quorum has had no leader for a while. The warning lists the
+/// voters that are needed for a majority, and the nodes that do not respond.
 @OwnedBy("the quorum's queue")
 final class LeaderlessWarning {
-    /// Longer than an election takes, shorter than an operator waits for a start.
+    /// Longer than a normal election, but shorter than an operator will wait for a node to start.
     static final long DELAY_MS = 4_000;
 
     private final TaskQueue queue;
     private final Supplier<VoterSet> voters;
     private final Consumer<String> tell;
-    // Names by address: a bootstrap server may turn out to be a voter.
+    // Display names of the unresponsive nodes, keyed by address because a bootstrap server may turn
+    // out to be a voter.
     private final Map<String, String> silent = new TreeMap<>();
     private boolean begun;
     private long number;
 
-    /// @param voters those of the log as it is
-    /// @param tell takes the line
+    /// @param voters supplies the current voter set
+    /// @param tell receives the warning
     LeaderlessWarning(TaskQueue queue, Supplier<VoterSet> voters, Consumer<String> tell) {
         this.queue = queue;
         this.voters = voters;
         this.tell = tell;
     }
 
-    /// Nobody leads, as far as this replica knows.
+    /// Starts the timer when this replica knows no leader.
     void begin() {
         if (!begun) {
             begun = true;
@@ -55,9 +56,9 @@ final class LeaderlessWarning {
         begun = false;
     }
 
-    /// What became of a request to another replica.
+    /// Records the outcome of a request to another replica.
     ///
-    /// @param to node id; negative for a bootstrap server
+    /// @param to the node ID; negative for a bootstrap server
     void heard(int to, List<QuorumEndpoint> endpoints, QuorumPeers.Outcome outcome) {
         String address = address(endpoints);
         if (!(outcome instanceof QuorumPeers.Outcome.Failed)) {
@@ -74,7 +75,7 @@ final class LeaderlessWarning {
         var line = new StringBuilder("No leader of the metadata quorum for ");
         line.append(DELAY_MS / 1_000).append(" s: waiting for ");
         if (known.isEmpty()) {
-            line.append("a controller to answer");
+            line.append("a controller to respond");
         } else {
             line.append(known.size() / 2 + 1).append(" of the voters ");
             line.append(
@@ -83,7 +84,7 @@ final class LeaderlessWarning {
                             .collect(Collectors.joining(", ")));
         }
         if (!silent.isEmpty()) {
-            line.append("; no answer from ").append(String.join(", ", silent.values()));
+            line.append("; no response from ").append(String.join(", ", silent.values()));
         }
         return line.toString();
     }

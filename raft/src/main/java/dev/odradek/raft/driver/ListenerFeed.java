@@ -6,7 +6,7 @@ import dev.odradek.raft.store.SnapshotReader;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// How far a listener has been told. Owned by the quorum's queue.
+/// The position of one listener in the metadata log. Owned by the quorum's queue.
 final class ListenerFeed {
     private static final long NOTHING_YET = -1;
 
@@ -30,7 +30,7 @@ final class ListenerFeed {
         return nextOffset;
     }
 
-    /// There is no snapshot: the log is read from its start.
+    /// Starts at the log start offset, if there is no snapshot.
     void startAt(long offset) {
         nextOffset = offset;
     }
@@ -46,10 +46,10 @@ final class ListenerFeed {
         nextOffset = batch.lastOffset() + 1;
     }
 
-    /// Tells the listener who leads, if that is news and its time has come: of its own node's
-    /// leadership it hears after all that was committed before.
+    /// Notifies the listener of a leader change. A notification of this node's own leadership is
+    /// delayed until the listener has received all records committed before its epoch.
     ///
-    /// @param epochStartOffset where the epoch of this node begins; -1 when another leads
+    /// @param epochStartOffset the start offset of this node's epoch, or -1 if another node leads
     void leader(LeaderAndEpoch leader, long epochStartOffset) {
         boolean tooEarly = epochStartOffset >= 0 && nextOffset <= epochStartOffset;
         if (leader.equals(leaderTold) || tooEarly) {

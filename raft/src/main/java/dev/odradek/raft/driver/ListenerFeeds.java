@@ -13,14 +13,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Takes the listeners as far as the high watermark: out of memory where this node appended the
-/// batch itself, out of the log otherwise. Owned by the quorum's queue.
+/// Delivers committed batches to the listeners, up to the high watermark. Batches that this node
+/// appended come from memory, all others from the log. Owned by the quorum's queue.
 final class ListenerFeeds {
     private static final int READ_BYTES = 1024 * 1024;
 
     private final MetadataStore store;
     private final List<ListenerFeed> feeds = new ArrayList<>();
-    // Appended here and not yet committed, in order.
+    // The batches that this node appended and that are not committed yet, in order.
     private final ArrayDeque<MetadataBatch> remembered = new ArrayDeque<>();
 
     ListenerFeeds(MetadataStore store) {
@@ -36,13 +36,14 @@ final class ListenerFeeds {
         remembered.add(batch);
     }
 
-    /// What is not committed yet may be cut off: from here on it is read from the log.
+    /// Drops the cached batches, because uncommitted records may be truncated. They are read from
+    /// the log instead.
     void forget() {
         remembered.clear();
     }
 
-    /// @param highWatermark -1 while it is not known
-    /// @param epochStartOffset where the epoch of this node begins; -1 unless it leads
+    /// @param highWatermark -1 if unknown
+    /// @param epochStartOffset the start offset of this node's epoch, or -1 if it is not the leader
     void advance(long highWatermark, LeaderAndEpoch leader, long epochStartOffset)
             throws IOException {
         for (ListenerFeed feed : feeds) {
@@ -103,7 +104,7 @@ final class ListenerFeeds {
                 }
             }
             if (feed.nextOffset() == before) {
-                throw store.damagedLog(before, "no whole committed batch there", null);
+                throw store.damagedLog(before, "no complete committed batch at this offset", null);
             }
         }
     }

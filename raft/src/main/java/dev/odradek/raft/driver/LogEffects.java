@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Does what the core wants done to the metadata log and its snapshots, and tells it what came of
-/// that: events for its next steps.
+/// Applies the core's effects to the metadata log and its snapshots, and reports the results as
+/// events for the core's next steps.
 @OwnedBy("the quorum's queue")
 final class LogEffects implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogEffects.class);
@@ -56,7 +56,7 @@ final class LogEffects implements AutoCloseable {
         this.events = events;
     }
 
-    /// Writes the first records of this node's epoch; from then on it takes others.
+    /// Writes the first records of this node's epoch, and starts accepting appends.
     void appendEpochStart(Effect.AppendEpochStart e) throws IOException {
         var records = new ArrayList<QuorumRecord>();
         records.add(
@@ -88,15 +88,15 @@ final class LogEffects implements AutoCloseable {
         return list;
     }
 
-    /// Control records come after what others have appended, which may still wait to be written.
+    /// Appends control records after all accumulated records, which are written first.
     void appendControl(List<QuorumRecord> records) throws IOException {
         boolean taken = accumulator.appendControl(records, clock.wallMs());
-        Invariant.check(taken, "voters are changed by a replica that does not lead");
+        Invariant.check(taken, "voter change on a replica that is not the leader");
         writeAccumulated();
         flush();
     }
 
-    /// @return whether there was anything
+    /// @return whether any batches were written
     boolean writeAccumulated() throws IOException {
         List<BatchAccumulator.CompletedBatch> batches = accumulator.drain();
         for (BatchAccumulator.CompletedBatch batch : batches) {
@@ -137,11 +137,11 @@ final class LogEffects implements AutoCloseable {
         }
     }
 
-    /// Appends the whole, undamaged batches that go on where the log ends; the rest will be fetched
+    /// Appends the complete, valid batches that continue at the log end offset. The rest is fetched
     /// again.
     void appendFetched(RecordBytes records) throws IOException {
         if (!(records instanceof BufferedRecords buffered)) {
-            Invariant.check(false, "fetched records are %s", records);
+            Invariant.check(false, "fetched records are not in memory: %s", records);
             return;
         }
         ByteBuf bytes = buffered.buffer();
@@ -150,18 +150,21 @@ final class LogEffects implements AutoCloseable {
             RecordBatchView batch = scanner.batch();
             if (batch.baseOffset() != store.end().offset() || !batch.isCrcValid()) {
                 log.warn(
-                        "Not appending the batch at offset {} that the leader sent: the log ends at"
-                                + " {} and its CRC is {}",
+                        "Skipped the batch at offset {} fetched from the quorum leader: the log"
+                                + " end offset is {} and the batch CRC is {}. Fetching it again",
                         batch.baseOffset(),
                         store.end().offset(),
-                        batch.isCrcValid() ? "right" : "wrong");
+                        batch.isCrcValid() ? "valid" : "invalid");
                 return;
             }
             List<QuorumRecord> control;
             try {
                 control = BatchCodec.readControl(bytes, batch.at());
             } catch (MalformedRecordException e) {
-                log.warn("Not appending what the leader sent: {}", e.getMessage());
+                log.warn(
+                        "Skipped a malformed batch fetched from the quorum leader, fetching it"
+                                + " again: {}",
+                        e.getMessage());
                 return;
             }
             store.log().append(batch.slice());

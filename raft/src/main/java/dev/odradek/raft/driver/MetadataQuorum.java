@@ -26,13 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /// A replica of the metadata quorum: voter or observer, leader or follower.
 ///
-/// A record that is appended goes this way: [#append] gives it an offset and wakes the queue; the
-/// queue writes all that has gathered, makes it durable, and only then counts its own log towards
-/// the majority; what is committed goes to the listeners. Whatever comes in during an fsync shares
-/// the next one, and none waits for company.
+/// [#append] assigns offsets and wakes the queue. The queue writes all accumulated records, flushes
+/// them, and only then counts its own log toward the majority. Committed records go to the
+/// listeners. Records that arrive during an fsync share the next one, and there is no linger time.
 ///
-/// An I/O error on the metadata directory, or a record that a listener cannot take, ends the
-/// replica: it is reported once, and nothing more is appended, voted or answered.
+/// An I/O error in the metadata directory, or a record that a listener cannot apply, is fatal for
+/// the replica. It is reported once, and the replica no longer appends, votes or responds.
 @OwnedBy("the quorum's queue")
 public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MetadataQuorum.class);
@@ -50,14 +49,14 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private final SnapshotWrites snapshots;
     private final QuorumRequests requests;
 
-    /// Reads snapshot, log and election state. Nothing happens before [#start].
+    /// Reads the snapshot, the log and the election state. The replica is inactive until [#start].
     ///
     /// @param store closed with the quorum
-    /// @param peers for requests to other replicas; [QuorumPeers#NONE] for a sole voter
-    /// @param random for election timeouts
-    /// @param onFailure told when the metadata directory can no longer be written or read, or its
-    ///   log cannot be followed: the node must stop
-    /// @throws MetadataFileException when a file is damaged, with one line for the operator
+    /// @param peers sends requests to other replicas; [QuorumPeers#NONE] for a sole voter
+    /// @param random the source of election timeouts
+    /// @param onFailure called if the metadata directory can no longer be written or read, or its
+    ///   log cannot be replayed; the node must then stop
+    /// @throws MetadataFileException if a file is corrupt, with a one-line message for the operator
     public MetadataQuorum(
             MetadataQuorumConfig config,
             Clock clock,
@@ -94,16 +93,18 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         this.requests = new QuorumRequests(config.clusterId(), clock, loop, core, store);
     }
 
-    /// Begins: a sole voter leads at once. Called once, from any thread.
+    /// Starts the replica. A sole voter becomes the leader immediately. Called once, from any
+    /// thread.
     public void start() {
         loop.execute(() -> {
             if (core.isAbstaining()) {
                 log.warn(
-                        "No {} in {}: this voter neither votes nor stands"
-                                + " until it has followed a leader. If most voters have lost theirs,"
-                                + " nobody is elected: stop them all, and write"
+                        "The {} file is missing from {}, so this voter will not vote or run for"
+                                + " election until it has followed a leader. If a majority of"
+                                + " the voters have lost this file, no leader can be elected:"
+                                + " stop all voters and write"
                                 + " {\"leaderId\":-1,\"leaderEpoch\":{},\"votedId\":-1,\"data_version\":1}"
-                                + " into each",
+                                + " to the file on each of them",
                         QuorumStateFile.NAME,
                         store.directory(),
                         core.epoch() + 1);
@@ -115,24 +116,25 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
 
     private void clean() {
         loop.execute(() -> {
-            // First, so that a failure does not end it.
+            // Schedule the next run first, so that a failure does not stop the cleaning.
             queue.schedule(CLEAN_INTERVAL_MS, this::clean);
             OffsetAndEpoch latest = store.latestSnapshot();
-            // After a start the high watermark has to come back first: the log starts below it.
+            // After a restart, wait until the high watermark is known again, because the log start
+            // offset must not exceed it.
             if (latest != null && latest.offset() <= core.highWatermark()) {
                 store.clean(config.retentionBytes(), config.retentionMs(), clock.wallMs());
             }
         });
     }
 
-    /// Adds a listener: it is given the latest snapshot, if there is one, and all that is committed
-    /// after it. From any thread.
+    /// Adds a listener, which receives the latest snapshot, if any, and all records committed after
+    /// it. May be called from any thread.
     public void register(QuorumListener listener) {
         loop.execute(() -> loop.add(listener));
     }
 
-    /// Where this replica stands; completes when its queue has come to that, and never when the
-    /// replica has ended. Any thread.
+    /// Returns this replica's status. The future completes on the quorum's queue, and never
+    /// completes normally if the replica has stopped. May be called from any thread.
     public CompletableFuture<QuorumStatus> status() {
         var status = new CompletableFuture<QuorumStatus>();
         loop.offer(
@@ -141,28 +143,28 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return status;
     }
 
-    /// What this replica measures of itself; any thread.
+    /// Returns the replica's metrics. May be called from any thread.
     public QuorumMeters meters() {
         return loop.meters();
     }
 
-    /// How busy the quorum's queue is.
+    /// Returns the load of the quorum's queue.
     public QueueLoad load() {
         return load;
     }
 
-    /// What other nodes ask.
+    /// Returns the handler for requests from other nodes.
     public QuorumRequests requests() {
         return requests;
     }
 
-    /// Who leads; from any thread.
+    /// Returns the current leader and epoch. May be called from any thread.
     public LeaderAndEpoch leader() {
         return loop.leader().id();
     }
 
-    /// Where the leader listens for controllers' requests; empty when that is not known. From any
-    /// thread.
+    /// Returns the leader's controller endpoints, or an empty list if they are unknown. May be
+    /// called from any thread.
     public List<QuorumEndpoint> leaderEndpoints() {
         return loop.leader().endpoints();
     }
@@ -171,28 +173,29 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return config.nodeId();
     }
 
-    /// Everything before it is committed; -1 while that is not known. From any thread.
+    /// Returns the high watermark, or -1 if it is unknown. May be called from any thread.
     public long highWatermark() {
         return loop.highWatermark();
     }
 
-    /// The offset that the next appended record gets while this node leads. From any thread.
+    /// Returns the offset that the next appended record gets while this node leads. May be called
+    /// from any thread.
     public long nextAppendOffset() {
         return accumulator.nextOffset();
     }
 
-    /// The last `kraft.version` in the log. From any thread.
+    /// Returns the last `kraft.version` in the log. May be called from any thread.
     public short kraftVersion() {
         return loop.kraftVersion();
     }
 
-    /// Whether `controller.quorum.voters` is set and no longer heeded, since the metadata log has
-    /// voters of its own; any thread.
+    /// Whether `controller.quorum.voters` is set but ignored, because the metadata log has its own
+    /// voter set. May be called from any thread.
     public boolean ignoresStaticVoters() {
         return kraftVersion() > 0 && config.staticVoters().size() > 0;
     }
 
-    /// The last voter set in the log, or the static one. From any thread.
+    /// Returns the last voter set in the log, or the static voters. May be called from any thread.
     public VoterSet voters() {
         return loop.voters();
     }
@@ -216,14 +219,16 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         loop.execute(() -> loop.step(new RaftEvent.ResignRequested(epoch)));
     }
 
-    /// Writes a snapshot of what is committed before `id`, on a worker. From any thread.
+    /// Writes a snapshot of the committed records before `id`, on a worker. May be called from any
+    /// thread.
     ///
-    /// @param id end offset of what it stands for, at the end of a committed batch, and the epoch
-    ///   of the last record in it
-    /// @param lastContainedLogTimestampMs when that record was appended, Unix epoch ms
+    /// @param id the snapshot's end offset, which must be the end of a committed batch, and the
+    ///   epoch of its last record
+    /// @param lastContainedLogTimestampMs the append time of that record, in milliseconds since the
+    ///   epoch
     /// @param batches the records; iterated once, on the worker
-    /// @param onDone told on the quorum's queue whether it was written; false when there is one
-    ///   already or the log has moved on past it
+    /// @param onDone called on the quorum's queue with whether the snapshot was written; false if
+    ///   it already exists or the log has moved past it
     public void writeSnapshot(
             OffsetAndEpoch id,
             long lastContainedLogTimestampMs,
@@ -232,24 +237,25 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         loop.execute(() -> snapshots.begin(id, lastContainedLogTimestampMs, batches, onDone));
     }
 
-    /// Prepares for the node's end: what was appended is written, and a leader resigns, so that its
-    /// best successor stands for election at once. Afterwards this replica follows and votes until
-    /// [#close()], but stands for nothing. From any thread; never blocks.
+    /// Prepares for shutdown. Appended records are written, and a leader resigns so that its
+    /// preferred successor starts an election immediately. The replica then follows and votes until
+    /// [#close()], but does not run for election. May be called from any thread, and never blocks.
     ///
-    /// @return done on the quorum's queue when nobody depends on this node any more, at the latest
-    ///   after a second
+    /// @return a future that completes on the quorum's queue when no other node depends on this
+    ///   one, or after a second at the latest
     public CompletableFuture<Void> resignGracefully() {
         return loop.resign();
     }
 
-    /// Resigns as [#resignGracefully()] does, and closes the store. Not from the quorum's queue.
-    /// Waits for its successor when it leads others: who must not block resigns first.
+    /// Resigns like [#resignGracefully()] and closes the store. Must not be called on the quorum's
+    /// queue. A leader of other voters blocks for the handover, so a caller that must not block
+    /// should resign first.
     @Override
     public void close() throws IOException {
         boolean leadsOthers = leader().isLeader(nodeId()) && voters().size() > 1;
         CompletableFuture<Void> done = resignGracefully();
         if (leadsOthers) {
-            // Bounded by a timer of the queue.
+            // A timer on the queue bounds this wait.
             done.join();
         }
         snapshots.close();

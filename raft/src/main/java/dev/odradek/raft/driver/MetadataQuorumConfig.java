@@ -3,11 +3,12 @@ package dev.odradek.raft.driver;
 import dev.odradek.raft.core.QuorumConfig;
 import dev.odradek.raft.core.VoterSet;
 
-/// What a [MetadataQuorum] is configured by.
+/// The configuration of a [MetadataQuorum].
 ///
-/// @param clusterId of `meta.properties`; requests that name another are refused
+/// @param clusterId the cluster ID from `meta.properties`; requests with a different ID are
+///   rejected
 /// @param core this replica and its timeouts
-/// @param staticVoters `controller.quorum.voters`; empty when that is not set
+/// @param staticVoters `controller.quorum.voters`; empty if unset
 /// @param retentionBytes `metadata.max.retention.bytes`, negative for no limit
 /// @param retentionMs `metadata.max.retention.ms`, negative for no limit
 public record MetadataQuorumConfig(
@@ -16,7 +17,7 @@ public record MetadataQuorumConfig(
         VoterSet staticVoters,
         long retentionBytes,
         long retentionMs) {
-    /// With Kafka's defaults: 100 MiB, seven days.
+    /// Returns a configuration with Kafka's default retention of 100 MiB and seven days.
     public static MetadataQuorumConfig of(
             String clusterId, QuorumConfig core, VoterSet staticVoters) {
         return new MetadataQuorumConfig(

@@ -19,7 +19,8 @@ import dev.odradek.wire.message.VoteRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Turns the core's requests to other replicas into messages. Source: Kafka class RaftUtil.
+/// Converts the core's requests to other replicas into protocol messages. Source: Kafka class
+/// RaftUtil.
 final class OutboundRequests {
     private static final int FETCH_WAIT_MS_MAX = 500;
     private static final int ADD_TIMEOUT_MS = 2_000;
@@ -192,7 +193,8 @@ final class OutboundRequests {
                                 .maxSupportedVersion(local.kraftVersionMax()));
     }
 
-    /// The sender does not wait for the commit: the voters that commit it may need its own fetches.
+    /// Builds a request that does not wait for the commit, because the commit may depend on this
+    /// replica's own fetches.
     private AddRaftVoterRequest addVoter() {
         var listeners = new ArrayList<AddRaftVoterRequest.Listener>();
         for (QuorumEndpoint e : local.endpoints()) {

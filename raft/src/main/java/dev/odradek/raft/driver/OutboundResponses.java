@@ -22,9 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the core's replies into responses. Each tells who leads, and from the version on that can
-/// say it, where the leader is on the listener that the request came through. Source: Kafka class
-/// RaftUtil.
+/// Converts the core's responses into protocol messages. Each names the leader and, in versions
+/// that support it, the leader's endpoint for the listener on which the request arrived. Source:
+/// Kafka class RaftUtil.
 final class OutboundResponses {
     private static final int FETCH_WITH_ENDPOINTS = 17;
     private static final int WITH_ENDPOINTS = 1;
@@ -192,7 +192,7 @@ final class OutboundResponses {
         return fetchSnapshot(InternalTopics.CLUSTER_METADATA, partition, origin);
     }
 
-    /// The answer about a partition that is not the metadata log.
+    /// Returns the response for a partition other than the metadata partition.
     FetchSnapshotResponse unknownSnapshot(
             String topic, FetchSnapshotRequest.PartitionSnapshot asked, RequestOrigin origin) {
         var partition =

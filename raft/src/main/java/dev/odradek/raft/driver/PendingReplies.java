@@ -11,26 +11,26 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Requests of other nodes that the core has not answered yet, by number.
+/// The requests from other nodes that the core has not responded to yet, by request number.
 @OwnedBy("the quorum's queue")
 final class PendingReplies {
     private final Map<Long, OnReply> waiting = new HashMap<>();
     private long lastNumber;
     private @Nullable RuntimeException callbackFailure;
 
-    /// A request of another node under the number that its answer will have.
+    /// Converts a request from another node into an event with the given request number.
     interface ToEvent {
-        /// @return null when the request is not about the metadata log
+        /// @return null if the request is not for the metadata partition
         @Nullable RaftEvent of(long number) throws IOException;
     }
 
-    /// Takes the answer to a request of another node.
+    /// Receives the core's response to a request from another node.
     interface OnReply {
         void answer(Effect.Reply reply) throws IOException;
     }
 
-    /// @return the event for the core; null when the request is not about the metadata log: then
-    ///   `onReply` is never called
+    /// @return the event for the core, or null if the request is not for the metadata partition, in
+    ///   which case `onReply` is never called
     @Nullable RaftEvent add(ToEvent request, OnReply onReply) throws IOException {
         long number = ++lastNumber;
         RaftEvent event = request.of(number);
@@ -40,11 +40,11 @@ final class PendingReplies {
         return event;
     }
 
-    /// A failing callback must not keep the replica from what follows the answer: its exception
-    /// waits for [#throwCallbackFailure].
+    /// Delivers a response. A failing callback must not keep the replica from running the remaining
+    /// effects, so its exception is deferred to [#throwCallbackFailure].
     void answer(Effect.Answer e) throws IOException {
         OnReply onReply = waiting.remove(e.replyTo());
-        Invariant.check(onReply != null, "request %d is answered twice", e.replyTo());
+        Invariant.check(onReply != null, "request %d received a second response", e.replyTo());
         if (onReply == null) {
             return;
         }
@@ -55,12 +55,11 @@ final class PendingReplies {
         } catch (RuntimeException ex) {
             callbackFailure = ex;
         } catch (LinkageError | VirtualMachineError ex) {
-            callbackFailure =
-                    new IllegalStateException("an answer of the quorum could not be given", ex);
+            callbackFailure = new IllegalStateException("Failed to send a quorum response", ex);
         }
     }
 
-    /// Throws what the last failing callback threw, if one failed since the last call.
+    /// Throws the most recent callback failure since the last call, if there was one.
     void throwCallbackFailure() {
         RuntimeException failure = callbackFailure;
         callbackFailure = null;

@@ -11,14 +11,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// The answer to DescribeQuorum, which only the leader can give. Source: Kafka class RaftUtil.
+/// Builds the DescribeQuorum response, which only the leader can provide. Source: Kafka class
+/// RaftUtil.
 final class QuorumDescription {
     private static final int WITH_DIRECTORIES = 2;
 
     private QuorumDescription() {}
 
-    /// @param nowMs the core's time
-    /// @param wallMs the same moment, Unix epoch ms
+    /// @param nowMs the current time on the core's clock
+    /// @param wallMs the same instant, in milliseconds since the epoch
     static DescribeQuorumResponse of(
             RaftCore core,
             DescribeQuorumRequest request,
@@ -126,7 +127,7 @@ final class QuorumDescription {
     }
 
     private record Wall(long nowMs, long wallMs) {
-        /// @param coreMs -1 for never, which stays
+        /// @param coreMs a time on the core's clock; -1 means never and is returned unchanged
         long at(long coreMs) {
             return coreMs < 0 ? -1 : wallMs - (nowMs - coreMs);
         }

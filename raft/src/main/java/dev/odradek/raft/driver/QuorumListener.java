@@ -1,16 +1,18 @@
 package dev.odradek.raft.driver;
 
-/// Follows the metadata log. All methods are called on the quorum's queue, in the order of the log,
-/// and must not block: hand over and return.
+/// A listener of the metadata log. All methods are called on the quorum's queue in log order. They
+/// must not block, and should hand work over to another queue.
 public interface QuorumListener {
-    /// Each committed batch, once, in order; control batches come as batches without records.
+    /// Called once for each committed batch, in order. Control batches arrive as batches without
+    /// records.
     void onCommitted(CommittedBatch batch);
 
-    /// Replaces all that came before: what is in the log up to the snapshot's end. Comes first when
-    /// there is a snapshot, and again when this node fell behind the log's start.
+    /// Replaces the listener's state with a snapshot of the log up to the snapshot's end offset.
+    /// Called first if a snapshot exists, and again if this node falls behind the log start offset.
     void onSnapshot(SnapshotContents snapshot);
 
-    /// The leader or the epoch changed. When this node leads, it is told so only after it was given
-    /// all that was committed before its epoch: from then on it may append.
+    /// Called when the leader or the epoch changes. If this node is the leader, the call comes only
+    /// after all records committed before its epoch have been delivered. The listener may append
+    /// from then on.
     void onLeaderChange(LeaderAndEpoch leader);
 }

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a replica of the metadata quorum does, one event after the other: the core says what is to
-/// be done, the loop does it, and what comes of that are the next events. What others may know
-/// without waiting for the queue is published here.
+/// The event loop of a metadata quorum replica. It passes each event to the core, performs the
+/// resulting effects, and feeds their results back as further events. It also publishes the state
+/// that other threads read without going through the queue.
 @OwnedBy("the quorum's queue")
 final class QuorumLoop {
     private static final Logger log = LoggerFactory.getLogger(QuorumLoop.class);
@@ -61,13 +61,13 @@ final class QuorumLoop {
     private volatile short kraftVersion;
     private volatile VoterSet voters;
 
-    /// Something that the queue does unless the replica has failed; what it throws ends the
-    /// replica.
+    /// An action that runs on the queue unless the replica has failed. An I/O error from it fails
+    /// the replica.
     interface Action {
         void run() throws IOException;
     }
 
-    /// @param onFailure told once when the replica ends by an error
+    /// @param onFailure called once if the replica fails
     QuorumLoop(
             MetadataQuorumConfig config,
             Clock clock,
@@ -94,7 +94,7 @@ final class QuorumLoop {
         this.kraftVersion = core.voters().lastKraftVersion();
     }
 
-    // ---- from any thread ----
+    // --- Called from any thread ------------------------------------------------------------------
 
     KnownLeader leader() {
         return leader;
@@ -116,9 +116,9 @@ final class QuorumLoop {
         return meters;
     }
 
-    /// What the accumulator has gathered is to be written.
+    /// Schedules a write of the accumulated records.
     ///
-    /// @throws QueueClosedException when it never will be
+    /// @throws QueueClosedException if the queue is closed, so that they will never be written
     void appended() {
         if (drainWaits.compareAndSet(false, true)) {
             execute(this::drain);
@@ -130,8 +130,8 @@ final class QuorumLoop {
         queue.execute(() -> run(action));
     }
 
-    /// Runs `action` on the queue, or `refuse` when the queue is full or closed or the replica has
-    /// failed.
+    /// Runs `action` on the queue. Runs `reject` instead if the queue is full or closed, or the
+    /// replica has failed.
     void offer(Action action, Runnable refuse) {
         boolean taken =
                 queue.offer(() -> {
@@ -168,7 +168,7 @@ final class QuorumLoop {
         return resigned.copy();
     }
 
-    // ---- on the queue ----
+    // --- Called on the queue ---------------------------------------------------------------------
 
     void start() throws IOException {
         leaderless.begin();
@@ -181,9 +181,10 @@ final class QuorumLoop {
         tellListeners();
     }
 
-    /// Takes a request of another node.
+    /// Handles a request from another node.
     ///
-    /// @return false when it is not about the metadata log: then `onReply` is never called
+    /// @return false if the request is not for the metadata partition, in which case `onReply` is
+    ///   never called
     boolean take(PendingReplies.ToEvent request, PendingReplies.OnReply onReply)
             throws IOException {
         RaftEvent event = replies.add(request, onReply);
@@ -203,8 +204,8 @@ final class QuorumLoop {
         runToEnd(this::advance);
     }
 
-    /// What was begun is done to its end, or the replica is over: a vote that the core remembers
-    /// and that is not on disk could be given twice, and a batch that has its offsets could be
+    /// Runs a step to completion, or fails the replica. After a partial step, a vote that the core
+    /// recorded but did not persist could be cast twice, and a batch with assigned offsets could be
     /// missing.
     private void runToEnd(Action step) throws IOException {
         try {
@@ -233,14 +234,15 @@ final class QuorumLoop {
         scheduleTick();
     }
 
-    /// A listener that cannot follow the log would never hear of anything again.
+    /// Notifies the listeners. A listener's failure fails the replica, because that listener could
+    /// never receive later records.
     private void tellListeners() throws IOException {
         try {
             feeds.advance(core.highWatermark(), leader.id(), epochStartOffset);
         } catch (MetadataFileException | UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error("The metadata log cannot be followed", bug);
+            log.error("A listener failed to apply the metadata log", bug);
             fail(bug);
         }
     }
@@ -284,8 +286,8 @@ final class QuorumLoop {
         }
     }
 
-    /// Whether nothing can have come of an election state before the next one is written: then only
-    /// that one is.
+    /// Whether an election state need not be written, because the next one supersedes it before any
+    /// effect depends on it.
     private static boolean isOvertaken(List<Effect> effects, int at) {
         for (Effect effect : effects.subList(at + 1, effects.size())) {
             if (effect instanceof Effect.PersistElection) {
@@ -325,7 +327,7 @@ final class QuorumLoop {
             log.info("Node {} leads the metadata quorum in epoch {}", e.leaderId(), e.epoch());
         } else {
             leaderless.begin();
-            log.debug("No leader of the metadata quorum is known in epoch {}", e.epoch());
+            log.debug("No metadata quorum leader is known in epoch {}", e.epoch());
         }
     }
 
@@ -334,7 +336,7 @@ final class QuorumLoop {
                 e.to(),
                 e.endpoints(),
                 outbound.message(e.request()),
-                // When the queue is full or closed, the request counts as unanswered in due time.
+                // If the queue is full or closed, the outcome is dropped and the request times out.
                 outcome ->
                         queue.offer(() ->
                                 run(() -> {
@@ -385,12 +387,15 @@ final class QuorumLoop {
         if (!failed) {
             failed = true;
             accumulator.end();
-            log.error("The metadata in {} failed: {}", store.directory(), cause.toString());
+            log.error(
+                    "The metadata log in {} failed, stopping this quorum replica: {}",
+                    store.directory(),
+                    cause.toString());
             onFailure.accept(cause);
         }
     }
 
-    /// Afterwards nothing is downloaded any more. When the queue is closed.
+    /// Aborts any snapshot download. Called after the queue is closed.
     void close() throws IOException {
         logEffects.close();
     }

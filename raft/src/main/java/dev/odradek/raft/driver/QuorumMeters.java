@@ -5,8 +5,7 @@ import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 
-/// What a replica of the metadata quorum measures of itself. Written on the quorum's queue, read by
-/// any thread.
+/// The metrics of a metadata quorum replica. Written on the quorum's queue and read by any thread.
 public final class QuorumMeters {
     private static final long NONE = -1;
     private static final double MICROS_IN_MS = 1000;
@@ -32,33 +31,33 @@ public final class QuorumMeters {
         snapshotMs = clock.wallMs();
     }
 
-    /// Records that this replica wrote as the leader.
+    /// Returns the meter of records that this replica appended as the leader.
     public Meter appended() {
         return appended;
     }
 
-    /// Records that it got from the leader.
+    /// Returns the meter of records that this replica fetched from the leader.
     public Meter fetched() {
         return fetched;
     }
 
-    /// How long the leader's records took until they were committed, in ms, as [CommitTimer]
-    /// measures it.
+    /// Returns the leader's commit latencies in milliseconds, as measured by [CommitTimer].
     public Histogram commits() {
         return commits;
     }
 
-    /// How long no leader was known, in ms.
+    /// Returns the durations of the periods without a known leader, in milliseconds.
     public Histogram elections() {
         return elections;
     }
 
-    /// Size of the snapshot that this replica wrote last; 0 before the first.
+    /// Returns the size of the last snapshot that this replica wrote, or 0 before the first.
     public long snapshotBytes() {
         return snapshotBytes;
     }
 
-    /// When it was written, by [Clock#wallMs()]; before the first, when the replica began.
+    /// Returns the [Clock#wallMs()] at which the last snapshot was written, or the replica's start
+    /// time before the first.
     public long snapshotMs() {
         return snapshotMs;
     }

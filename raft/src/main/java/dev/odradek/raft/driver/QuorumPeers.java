@@ -5,30 +5,31 @@ import dev.odradek.wire.codec.Message;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Carries requests to other replicas. The broker implements it on its connections; a sole voter
-/// needs none.
+/// Sends requests to other replicas. The broker implements it over its connections; a sole voter
+/// does not need it.
 public interface QuorumPeers {
-    /// For a node that never sends: a sole voter.
+    /// The implementation for a sole voter, which never sends requests.
     QuorumPeers NONE = (_, _, _, onDone) -> onDone.accept(new Outcome.Failed(false));
 
-    /// Sends a request, in the highest version that both sides know, and calls `onDone` once, from
-    /// any thread, within the request's time.
+    /// Sends a request in the highest version that both sides support. Calls `onDone` once, from
+    /// any thread, within the request timeout.
     ///
-    /// @param to node id; below -1 for a bootstrap server, whose own is not known: its endpoint
-    ///   alone tells it from others
-    /// @param endpoints where it listens, at least one
+    /// @param to the node ID; below -1 for a bootstrap server, whose ID is unknown and which is
+    ///   identified only by its endpoint
+    /// @param endpoints the recipient's endpoints, at least one
     /// @param request one of Vote, BeginQuorumEpoch, EndQuorumEpoch, Fetch, FetchSnapshot,
     ///   AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter, ApiVersions
     void send(int to, List<QuorumEndpoint> endpoints, Message request, Consumer<Outcome> onDone);
 
-    /// What became of a request.
+    /// The outcome of a request.
     sealed interface Outcome {
         record Answered(Message response) implements Outcome {}
 
-        /// The peer does not know a version of the request that can carry it.
+        /// The peer does not support any version that can express the request.
         record Unsupported() implements Outcome {}
 
-        /// @param refused whether nobody listens at the address
+        /// @param refused whether the connection was refused, which means that nothing listens at
+        ///   the address
         record Failed(boolean refused) implements Outcome {}
     }
 }

@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What other nodes ask of the metadata quorum. From any thread; answered on the quorum's queue.
+/// Handles requests from other nodes to the metadata quorum. The methods may be called from any
+/// thread, and respond on the quorum's queue.
 public final class QuorumRequests {
     private final String clusterId;
     private final Clock clock;
@@ -81,7 +82,8 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// A fetch of the metadata log. Its records lie in a buffer in the heap that needs no release.
+    /// Handles a fetch of the metadata log. The returned records are in a heap buffer that needs no
+    /// release.
     public void fetch(FetchRequest request, RequestOrigin origin, Consumer<FetchResponse> onDone) {
         take(
                 request.clusterId(),
@@ -91,7 +93,7 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// Its bytes lie in a buffer in the heap that needs no release.
+    /// Handles a snapshot fetch. The returned bytes are in a heap buffer that needs no release.
     public void fetchSnapshot(
             FetchSnapshotRequest request,
             RequestOrigin origin,
@@ -135,8 +137,8 @@ public final class QuorumRequests {
                                         .errorCode(ErrorCode.BROKER_NOT_AVAILABLE.code())));
     }
 
-    /// Adds a voter; answered when the new voter set is committed, or in the leader's log if that
-    /// is enough for the sender.
+    /// Adds a voter. Responds when the new voter set is committed, or when it is in the leader's
+    /// log if the request asks for no more.
     public void addRaftVoter(
             AddRaftVoterRequest request,
             RequestOrigin origin,
@@ -149,8 +151,8 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// Removes a voter; answered when the new voter set is committed. A leader that removes itself
-    /// resigns then.
+    /// Removes a voter. Responds when the new voter set is committed. A leader that removes itself
+    /// resigns at that point.
     public void removeRaftVoter(
             RemoveRaftVoterRequest request,
             RequestOrigin origin,
@@ -163,7 +165,7 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// A voter describes itself; answered before that is committed.
+    /// Updates a voter's endpoints and supported versions. Responds before the change is committed.
     public void updateRaftVoter(
             UpdateRaftVoterRequest request,
             RequestOrigin origin,
@@ -176,13 +178,13 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// Raises `kraft.version`, and with it writes the voters into the log: afterwards they can be
-    /// changed. From any thread.
+    /// Upgrades `kraft.version`, which writes the voters to the log so that they can be changed.
+    /// May be called from any thread.
     ///
-    /// @param epoch of which the caller was told that it leads
-    /// @param validateOnly whether to check only if it could be done
-    /// @param onDone told on the quorum's queue: NONE once it is committed, at once when there is
-    ///   nothing to do
+    /// @param epoch the epoch in which the caller was notified that it leads
+    /// @param validateOnly whether to only validate the upgrade
+    /// @param onDone called on the quorum's queue; with NONE once the upgrade is committed, or
+    ///   immediately if there is nothing to do
     public void upgradeKraftVersion(
             int epoch, short version, boolean validateOnly, Consumer<KraftUpgrade> onDone) {
         take(

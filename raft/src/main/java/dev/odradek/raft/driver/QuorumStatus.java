@@ -4,15 +4,15 @@ import dev.odradek.raft.core.RaftCore;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.record.OffsetAndEpoch;
 
-/// Where a replica of the metadata quorum stood at one moment.
+/// A snapshot of the state of a metadata quorum replica.
 ///
-/// @param role as Kafka names it: `leader`, `follower`, `observer` ...
-/// @param leaderId -1 while none is known
-/// @param voted the candidate that has this replica's vote in the epoch; node id -1 for nobody
+/// @param role Kafka's name for the role, such as `leader`, `follower` or `observer`
+/// @param leaderId -1 if no leader is known
+/// @param voted the candidate that this replica voted for in the epoch; node ID -1 if it has not
+///   voted
 /// @param highWatermark -1 until it is known
-/// @param observers how many follow without a vote, as a leader knows them; 0 elsewhere
-/// @param isChangingVoters whether this replica leads and a change of the voters is not committed
-///   yet
+/// @param observers the number of observers that the leader knows; 0 on other replicas
+/// @param isChangingVoters whether this replica leads and has an uncommitted voter change
 public record QuorumStatus(
         String role,
         int epoch,
@@ -23,7 +23,7 @@ public record QuorumStatus(
         int voters,
         int observers,
         boolean isChangingVoters) {
-    /// On the quorum's queue.
+    /// Called on the quorum's queue.
     static QuorumStatus of(RaftCore core, OffsetAndEpoch logEnd, long nowMs) {
         ReplicaKey voted = core.voted();
         return new QuorumStatus(

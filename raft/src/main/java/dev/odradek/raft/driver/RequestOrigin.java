@@ -4,13 +4,12 @@ import dev.odradek.raft.core.QuorumEndpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a request reached this node.
+/// The version and listener of an incoming request.
 ///
-/// @param apiVersion version of the request, and so of the response
-/// @param listener name of the listener; the leader's address in the response is the one it has
-///   there
+/// @param apiVersion the version of the request, and therefore of the response
+/// @param listener the listener name, which selects the leader's endpoint in the response
 public record RequestOrigin(short apiVersion, String listener) {
-    /// The one of a node's endpoints that the sender can reach; null when there is none.
+    /// Returns the endpoint for the request's listener, or null if the node has no such endpoint.
     @Nullable QuorumEndpoint reachable(List<QuorumEndpoint> endpoints) {
         for (QuorumEndpoint endpoint : endpoints) {
             if (endpoint.listener().equals(listener)) {

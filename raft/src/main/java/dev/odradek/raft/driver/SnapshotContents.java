@@ -2,13 +2,14 @@ package dev.odradek.raft.driver;
 
 import dev.odradek.raft.record.OffsetAndEpoch;
 
-/// A snapshot that is being handed to a listener: valid until the listener's method returns. Read
-/// from disk as it is iterated; it may be iterated once.
+/// A snapshot that is passed to a listener, valid until the listener's method returns. It is read
+/// from disk during iteration, and can be iterated only once.
 public interface SnapshotContents extends Iterable<CommittedBatch> {
-    /// The end offset of what it stands for, and the epoch of the last record in it.
+    /// Returns the snapshot's end offset and the epoch of its last record.
     OffsetAndEpoch id();
 
-    /// When the last record in it was appended, Unix epoch ms; 0 when unknown.
+    /// Returns the append time of the last included record in milliseconds since the epoch, or 0 if
+    /// unknown.
     long lastContainedLogTimestampMs();
 
     long sizeBytes();

@@ -28,7 +28,7 @@ final class SnapshotWrites implements AutoCloseable {
     private final WorkerPool pool;
     private long begun;
 
-    /// @param pool of one worker; closed with this
+    /// @param pool a pool with one worker; closed with this object
     SnapshotWrites(
             QuorumLoop loop, RaftCore core, MetadataStore store, Clock clock, WorkerPool pool) {
         this.loop = loop;

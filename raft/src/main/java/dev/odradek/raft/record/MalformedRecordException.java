@@ -1,6 +1,6 @@
 package dev.odradek.raft.record;
 
-/// Bytes in the metadata log or a snapshot that are no record this release knows.
+/// Thrown if bytes in the metadata log or a snapshot are not a record that this release can read.
 public sealed class MalformedRecordException extends RuntimeException
         permits UnsupportedRecordException {
     public MalformedRecordException(String what) {

@@ -1,13 +1,14 @@
 package dev.odradek.raft.record;
 
-/// A place in the log: everything before `offset` is there, and the last of it was written in
-/// `epoch`. Later epochs are greater, then greater offsets: the order in which Raft compares logs.
-/// Source: Kafka class OffsetAndEpoch.
+/// A position in the log: the end offset of a log prefix, and the epoch of its last record.
+/// Positions are ordered by epoch and then by offset, as Raft compares logs. Source: Kafka class
+/// OffsetAndEpoch.
 ///
-/// @param offset end offset, at least 0
-/// @param epoch leader epoch, at least 0
+/// @param offset the end offset, at least 0
+/// @param epoch the leader epoch, at least 0
 public record OffsetAndEpoch(long offset, int epoch) implements Comparable<OffsetAndEpoch> {
-    /// The place before the first record; as the name of a snapshot the one that formatting wrote.
+    /// The position before the first record. As a snapshot ID, it identifies the bootstrap snapshot
+    /// that formatting wrote.
     public static final OffsetAndEpoch ZERO = new OffsetAndEpoch(0, 0);
 
     @Override

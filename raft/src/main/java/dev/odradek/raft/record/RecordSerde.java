@@ -35,8 +35,8 @@ public final class RecordSerde {
 
     /// Appends the framed record at the writer index of `target`.
     ///
-    /// @throws dev.odradek.wire.codec.UnsupportedVersionException when the record's version cannot
-    ///   carry what the message holds; `target` is then as it was
+    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the record's version cannot
+    ///   represent the message, in which case `target` is unchanged
     public static void write(VersionedRecord record, ByteBuf target) {
         int startAt = target.writerIndex();
         boolean written = false;
@@ -54,21 +54,24 @@ public final class RecordSerde {
         }
     }
 
-    /// Reads the record that the readable bytes of `value` hold; its indexes are moved to the end.
+    /// Reads the record in the readable bytes of `value`, and consumes them.
     ///
-    /// @throws MalformedRecordException when they are anything else than one whole known record
+    /// @throws MalformedRecordException unless the bytes are exactly one complete record of a known
+    ///   type
     public static VersionedRecord read(ByteBuf value) {
         return Objects.requireNonNull(read(value, Filter.ALL));
     }
 
-    /// As [#read(ByteBuf)], but returns null for a record that `filter` does not accept.
+    /// Like [#read(ByteBuf)], but returns null for a record that `filter` does not accept.
     public static @Nullable VersionedRecord read(ByteBuf value, Filter filter) {
         var reader = new MessageReader(value);
         try {
             int frameVersion = reader.readUnsignedVarint();
             if (frameVersion != FRAME_VERSION) {
                 throw new MalformedRecordException(
-                        "metadata record with frame version " + frameVersion + ", known is 1");
+                        "metadata record has unsupported frame version "
+                                + frameVersion
+                                + ", expected 1");
             }
             short apiKey = readShort(reader, "type");
             short version = readShort(reader, "version");
@@ -78,20 +81,22 @@ public final class RecordSerde {
             Message message = MetadataRecords.read(reader, apiKey, version);
             if (reader.remaining() > 0) {
                 throw new MalformedRecordException(
-                        reader.remaining() + " bytes after metadata record of type " + apiKey);
+                        reader.remaining()
+                                + " unexpected bytes after a metadata record of type "
+                                + apiKey);
             }
             return new VersionedRecord(message, version);
         } catch (MalformedMessageException
                 | UnsupportedVersionException
                 | IllegalArgumentException e) {
-            throw new MalformedRecordException("metadata record: " + e.getMessage(), e);
+            throw new MalformedRecordException("invalid metadata record: " + e.getMessage(), e);
         }
     }
 
     private static short readShort(MessageReader reader, String what) {
         int value = reader.readUnsignedVarint();
         if (value < 0 || value > Short.MAX_VALUE) {
-            throw new MalformedRecordException("metadata record with " + what + " " + value);
+            throw new MalformedRecordException("metadata record has invalid " + what + " " + value);
         }
         return (short) value;
     }

@@ -2,9 +2,9 @@ package dev.odradek.raft.record;
 
 import dev.odradek.wire.codec.Message;
 
-/// A metadata record in the version in which it was, or is to be, written.
+/// A metadata record with the version in which it was, or will be, written.
 ///
-/// @param message one of `wire.metadata`; not changed once it is in here
+/// @param message a message from `wire.metadata`; must not be modified afterwards
 /// @param version between the message's lowest and highest version
 public record VersionedRecord(Message message, short version) {
     public VersionedRecord {
@@ -14,7 +14,7 @@ public record VersionedRecord(Message message, short version) {
         }
     }
 
-    /// As the constructor, for a literal version.
+    /// Like the constructor, but accepts an `int` literal as the version.
     public static VersionedRecord of(Message message, int version) {
         return new VersionedRecord(message, (short) version);
     }

@@ -1,5 +1,5 @@
-/// Metadata records as they lie in `__cluster_metadata` and in snapshots: a message in one of its
-/// versions, framed as Kafka frames it.
+/// Metadata records as they are stored in `__cluster_metadata` and in snapshots: a versioned
+/// message with Kafka's framing.
 ///
 /// Threads: any.
 @NullMarked

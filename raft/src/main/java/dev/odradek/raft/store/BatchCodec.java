@@ -33,14 +33,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Batches of the metadata log to bytes and back: uncompressed, create time, no producer; records
-/// have a value alone. Source: Kafka classes BatchBuilder and RecordsIterator.
+/// Encodes and decodes the batches of the metadata log. Batches are uncompressed, use create time
+/// and have no producer; records have only a value. Source: Kafka classes BatchBuilder and
+/// RecordsIterator.
 public final class BatchCodec {
-    /// The longest batch that is written, and that is read of a snapshot. Source: Kafka's
+    /// The maximum size of a batch that is written, or read from a snapshot. Source: Kafka's
     /// MAX_BATCH_SIZE_BYTES.
     public static final int BATCH_BYTES_MAX = 8 * 1024 * 1024;
 
-    // Kafka writes metadata uncompressed; what another tool compressed is read within this.
+    // Kafka writes metadata uncompressed. This limit applies to batches that another tool has
+    // compressed.
     private static final long DECOMPRESSED_BYTES_MAX = 16L * BATCH_BYTES_MAX;
     private static final short CONTROL_VERSION = 0;
 
@@ -94,7 +96,7 @@ public final class BatchCodec {
                             ControlRecordType.SNAPSHOT_FOOTER,
                             new SnapshotFooterRecord());
             case QuorumRecord.Unknown _ ->
-                    throw new IllegalArgumentException("an unknown control record is not written");
+                    throw new IllegalArgumentException("Cannot write an unknown control record");
         }
     }
 
@@ -105,20 +107,21 @@ public final class BatchCodec {
         ControlRecords.append(batch, timestampMs, type, value);
     }
 
-    /// Reads the whole batch at index `at` of `buffer` and checks its CRC.
+    /// Reads the batch at index `at` of `buffer` and checks its CRC.
     ///
-    /// @throws MalformedRecordException when it is damaged or holds what this release cannot read
+    /// @throws MalformedRecordException if the batch is corrupt or contains records that this
+    ///   release cannot read
     public static MetadataBatch read(ByteBuf buffer, int at) {
         return read(buffer, at, RecordSerde.Filter.ALL);
     }
 
-    /// As [#read(ByteBuf, int)], without the data records that `filter` does not accept.
+    /// Like [#read(ByteBuf, int)], but omits the data records that `filter` does not accept.
     static MetadataBatch read(ByteBuf buffer, int at, RecordSerde.Filter filter) {
         try {
             var view = new RecordBatchView().wrap(buffer, at);
             if (!view.isCrcValid()) {
                 throw new MalformedRecordException(
-                        "batch at offset " + view.baseOffset() + " does not match its CRC");
+                        "batch at offset " + view.baseOffset() + " failed its CRC check");
             }
             var records = new ArrayList<VersionedRecord>();
             var quorumRecords = new ArrayList<QuorumRecord>();
@@ -165,9 +168,10 @@ public final class BatchCodec {
         }
     }
 
-    /// The control records of a batch; empty for a data batch, whose records are not looked at.
+    /// Returns the control records of a batch, or an empty list for a data batch, whose records are
+    /// not parsed.
     ///
-    /// @throws MalformedRecordException as [#read]
+    /// @throws MalformedRecordException as in [#read]
     public static List<QuorumRecord> readControl(ByteBuf buffer, int at) {
         return new RecordBatchView().wrap(buffer, at).isControl()
                 ? read(buffer, at).quorumRecords()

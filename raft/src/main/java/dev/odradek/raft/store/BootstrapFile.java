@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `bootstrap.checkpoint`: the records, features above all, with which the first controller begins
-/// an empty metadata log. Kafka 4.4 writes them into the snapshot at offset 0 instead (KIP-1170).
-/// Source: Kafka class BootstrapDirectory.
+/// The `bootstrap.checkpoint` file: the records, mainly feature levels, with which the first
+/// controller initializes an empty metadata log. Kafka 4.4 writes them to the snapshot at offset 0
+/// instead (KIP-1170). Source: Kafka class BootstrapDirectory.
 public final class BootstrapFile {
     public static final String NAME = "bootstrap.checkpoint";
 
@@ -22,7 +22,7 @@ public final class BootstrapFile {
     /// snapshot at offset 0, or if there are none, those of `bootstrap.checkpoint`.
     ///
     /// @return empty if formatting left none; the log then begins with the latest features
-    /// @throws MetadataFileException if a file is damaged
+    /// @throws MetadataFileException if a file is corrupt
     public static List<VersionedRecord> initialRecords(Disk disk, Path metadataLogDir)
             throws IOException {
         Path partition = metadataLogDir.resolve(PartitionMetadataLog.DIRECTORY_NAME);
@@ -35,8 +35,8 @@ public final class BootstrapFile {
     }
 
     /// @param logDirectory one of `log.dirs`
-    /// @return null when there is no such file: the log then begins with the latest features
-    /// @throws MetadataFileException when it is damaged
+    /// @return null if the file does not exist; the log then begins with the latest features
+    /// @throws MetadataFileException if the file is corrupt
     public static @Nullable List<VersionedRecord> read(Disk disk, Path logDirectory)
             throws IOException {
         return records(disk, logDirectory.resolve(NAME));
@@ -53,13 +53,13 @@ public final class BootstrapFile {
                 records.addAll(reader.next().records());
             }
         } catch (UncheckedIOException e) {
-            // An iterator can throw nothing else; its message names the file.
+            // The iterator had to wrap the checked exception. The wrapper's message names the file.
             throw new IOException(e.getMessage(), e.getCause());
         }
         return records;
     }
 
-    /// @param nowMs timestamp of its batches, Unix epoch ms
+    /// @param nowMs the timestamp of the batches, in milliseconds since the epoch
     public static void write(
             Disk disk, Path logDirectory, List<VersionedRecord> records, long nowMs)
             throws IOException {

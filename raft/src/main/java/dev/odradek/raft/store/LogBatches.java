@@ -23,7 +23,7 @@ final class LogBatches {
 
     /// Moves to the next batch; returns false at the end of the log.
     ///
-    /// @throws MetadataFileException if the log is damaged
+    /// @throws MetadataFileException if the log is corrupt
     boolean next() throws IOException {
         if (nextOffset >= store.log().endOffset()) {
             return false;
@@ -32,7 +32,7 @@ final class LogBatches {
             buffer = store.log().read(nextOffset, READ_BYTES);
             scanner.over(buffer);
             if (!nextInBuffer()) {
-                throw store.damagedLog(nextOffset, "no whole batch there", null);
+                throw store.damagedLog(nextOffset, "no complete batch at this offset", null);
             }
         }
         return true;
@@ -54,7 +54,7 @@ final class LogBatches {
 
     /// Parses the current batch, without the data records that `filter` does not accept.
     ///
-    /// @throws MetadataFileException if the batch is damaged or was written by a newer release
+    /// @throws MetadataFileException if the batch is corrupt or was written by a newer release
     MetadataBatch read(RecordSerde.Filter filter) {
         try {
             return BatchCodec.read(buffer, scanner.batch().at(), filter);

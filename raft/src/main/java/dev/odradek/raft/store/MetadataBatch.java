@@ -3,11 +3,11 @@ package dev.odradek.raft.store;
 import dev.odradek.raft.record.VersionedRecord;
 import java.util.List;
 
-/// A batch of the metadata log or a snapshot, read.
+/// A decoded batch of the metadata log or of a snapshot.
 ///
-/// @param appendTimestampMs greatest timestamp in it, Unix epoch ms
-/// @param records empty for a control batch
-/// @param quorumRecords empty for a data batch; one per control record otherwise
+/// @param appendTimestampMs the largest timestamp in the batch, in milliseconds since the epoch
+/// @param records the metadata records; empty for a control batch
+/// @param quorumRecords the control records; empty for a data batch
 public record MetadataBatch(
         long baseOffset,
         long lastOffset,

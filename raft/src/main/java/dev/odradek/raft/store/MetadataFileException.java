@@ -3,12 +3,12 @@ package dev.odradek.raft.store;
 import dev.odradek.raft.record.UnsupportedRecordException;
 import java.nio.file.Path;
 
-/// A file of the quorum is not what it must be. The message is one line that says which file, what
-/// is wrong with it, and what to do.
+/// Thrown if a quorum file is corrupt, missing or unsupported. The message is one line that names
+/// the file, the problem and the remedy.
 public final class MetadataFileException extends RuntimeException {
     private final Path file;
 
-    /// @param remedy what the operator can do, as an imperative
+    /// @param remedy what the operator can do, in the imperative
     public MetadataFileException(Path file, String what, String remedy) {
         super(file + ": " + what + "; " + remedy);
         this.file = file;
@@ -19,9 +19,9 @@ public final class MetadataFileException extends RuntimeException {
         this.file = file;
     }
 
-    /// An intact file with a record of a newer release.
+    /// Returns the exception for an intact file that contains a record from a newer release.
     ///
-    /// @param where position in the file, such as `offset 12`
+    /// @param where the position in the file, such as `offset 12`
     static MetadataFileException unsupported(
             Path file, String where, UnsupportedRecordException cause) {
         return new MetadataFileException(

@@ -11,41 +11,42 @@ public interface MetadataLog extends AutoCloseable {
 
     long endOffset();
 
-    /// Epoch of the last batch; null when none is known.
+    /// Returns the epoch of the last batch, or null if it is unknown.
     @Nullable Integer latestEpoch();
 
-    /// The largest epoch up to `epoch` that has records here, and the offset after its last one;
-    /// `epoch` itself and the first offset when all epochs here are later; null when all are
-    /// earlier or none is known.
+    /// Returns the largest epoch up to `epoch` that has records in this log, and its end offset. If
+    /// all epochs in the log are later, returns `epoch` itself with the first offset. Returns null
+    /// if all are earlier, or if no epoch is known.
     @Nullable OffsetAndEpoch endOfEpoch(int epoch);
 
-    /// Appends whole batches with the offsets and epochs that they carry. They begin at the log's
-    /// end.
+    /// Appends complete batches with their existing offsets and epochs. They must start at the log
+    /// end offset.
     ///
-    /// @param batches the caller's; its readable bytes are written
+    /// @param batches remains owned by the caller; its readable bytes are written
     void append(ByteBuf batches) throws IOException;
 
     /// Returns once everything appended is durable.
     void flush() throws IOException;
 
-    /// Reads whole batches from the one that holds `offset`.
+    /// Reads complete batches, starting with the one that contains `offset`.
     ///
-    /// @param offset from the start to before the end of the log
-    /// @param bytesMax is exceeded only by a first batch that is longer
-    /// @return a buffer in the heap that needs no release, with at least one batch
+    /// @param offset at least the log start offset, and less than the log end offset
+    /// @param bytesMax exceeded only if the first batch is larger
+    /// @return a heap buffer with at least one batch, which needs no release
     ByteBuf read(long offset, int bytesMax) throws IOException;
 
-    /// Whether a batch begins at the offset, or the log ends there.
+    /// Whether the offset is the base offset of a batch or the log end offset.
     boolean isBatchBoundary(long offset) throws IOException;
 
     void highWatermark(long offset);
 
     void truncateTo(long endOffset) throws IOException;
 
-    /// Throws everything away; the next record gets `offset`.
+    /// Deletes all records and restarts the log at `offset`.
     void truncateFullyAndStartAt(long offset) throws IOException;
 
-    /// Nothing before `offset` is needed any more; whole segments before it go.
+    /// Advances the log start offset to `offset`, and deletes the segments that lie entirely before
+    /// it.
     void startAt(long offset) throws IOException;
 
     long sizeBytes();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The log, the snapshots and the election state of one replica as one thing: what the log lacks at
-/// its start a snapshot has. Source: Kafka class KafkaRaftLog.
+/// The log, the snapshots and the election state of one replica. A snapshot covers all records
+/// before the log start offset. Source: Kafka class KafkaRaftLog.
 @OwnedBy("the quorum's queue")
 public final class MetadataStore implements LogView, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MetadataStore.class);
@@ -34,11 +34,11 @@ public final class MetadataStore implements LogView, AutoCloseable {
         this.quorumState = new QuorumStateFile(disk, directory);
     }
 
-    /// Takes stock of the directory: half-written and outdated snapshots are deleted, and a log
-    /// that ends before the latest snapshot gives way to it.
+    /// Recovers the directory. Partial and obsolete snapshots are deleted, and a log that ends
+    /// before the latest snapshot is replaced by that snapshot.
     ///
-    /// @param directory `<metadata.log.dir>/__cluster_metadata-0`, in which `records` lies
-    /// @throws MetadataFileException when the log lacks its start and no snapshot has it
+    /// @param directory `<metadata.log.dir>/__cluster_metadata-0`, which contains `records`
+    /// @throws MetadataFileException if no snapshot covers the records before the log start offset
     public static MetadataStore open(Disk disk, Path directory, MetadataLog records)
             throws IOException {
         var store = new MetadataStore(disk, directory, records);
@@ -57,7 +57,9 @@ public final class MetadataStore implements LogView, AutoCloseable {
                     && snapshot.id().offset() >= records.startOffset()) {
                 snapshots.add(snapshot.id());
             } else {
-                log.info("Deleting {}, which is not needed", directory.resolve(name));
+                log.info(
+                        "Deleting incomplete or obsolete snapshot file {}",
+                        directory.resolve(name));
                 disk.delete(directory.resolve(name));
             }
         }
@@ -67,8 +69,8 @@ public final class MetadataStore implements LogView, AutoCloseable {
                     directory,
                     "the log starts at offset "
                             + records.startOffset()
-                            + " and no snapshot reaches that far",
-                    "restore the latest *.checkpoint file, or format this directory anew");
+                            + ", but no snapshot covers the earlier records",
+                    "restore the latest *.checkpoint file, or reformat this directory");
         }
     }
 
@@ -79,21 +81,25 @@ public final class MetadataStore implements LogView, AutoCloseable {
         if (latest != null
                 && (latest.epoch() > logEpoch
                         || (latest.epoch() == logEpoch && latest.offset() > records.endOffset()))) {
-            log.info("Replacing the log up to {} by snapshot {}", records.endOffset(), latest);
+            log.info(
+                    "Truncating the metadata log fully: it ends at offset {}, before the latest"
+                            + " snapshot {}",
+                    records.endOffset(),
+                    latest);
             records.truncateFullyAndStartAt(latest.offset());
             forgetSnapshotsBefore(latest);
         }
     }
 
-    /// An error that names this log.
+    /// Returns an exception for a corrupt or unsupported batch at `offset` of this log.
     public MetadataFileException damagedLog(
             long offset, @Nullable String what, @Nullable Throwable cause) {
         if (cause instanceof UnsupportedRecordException unsupported) {
             return MetadataFileException.unsupported(directory, "offset " + offset, unsupported);
         }
-        String text = "the log is damaged at offset " + offset + ": " + what;
+        String text = "the log is corrupt at offset " + offset + ": " + what;
         String remedy =
-                "restore the directory, or format it anew if other controllers have the metadata";
+                "restore the directory, or reformat it if other controllers have the metadata";
         return cause == null
                 ? new MetadataFileException(directory, text, remedy)
                 : new MetadataFileException(directory, text, remedy, cause);
@@ -119,7 +125,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
         return quorumState;
     }
 
-    // ---- the log's shape ----
+    // --- Offsets and epochs ----------------------------------------------------------------------
 
     @Override
     public long startOffset() {
@@ -166,12 +172,12 @@ public final class MetadataStore implements LogView, AutoCloseable {
         return snapshots.contains(id);
     }
 
-    // ---- snapshots ----
+    // --- Snapshots -------------------------------------------------------------------------------
 
-    /// Whether a snapshot of this name may be written: it stands for a committed prefix of this log
-    /// that ends between two batches.
+    /// Whether a snapshot with this ID may be written. It must cover a committed prefix of this log
+    /// that ends at a batch boundary.
     ///
-    /// @return false when there is one, or the log has moved on past it
+    /// @return false if the snapshot already exists, or the log start offset has moved past it
     public boolean mayWriteSnapshot(OffsetAndEpoch id, long highWatermark) throws IOException {
         if (id.offset() < startOffset() || hasSnapshot(id)) {
             return false;
@@ -188,12 +194,15 @@ public final class MetadataStore implements LogView, AutoCloseable {
                 id,
                 end);
         Invariant.check(
-                records.isBatchBoundary(id.offset()), "snapshot %s cuts a batch in two", id);
+                records.isBatchBoundary(id.offset()),
+                "snapshot %s does not end at a batch boundary",
+                id);
         return true;
     }
 
-    /// A snapshot is there, durable and under its name. It goes again when the log has given way to
-    /// a newer one meanwhile: as the first one it would stand for a log that is gone.
+    /// Registers a snapshot that is durable under its final name. The file is deleted instead if a
+    /// newer snapshot has replaced the log in the meantime, because the log would no longer
+    /// continue from it.
     public void onSnapshotWritten(OffsetAndEpoch id) throws IOException {
         if (id.offset() < startOffset()) {
             disk.delete(files.path(id));
@@ -202,26 +211,26 @@ public final class MetadataStore implements LogView, AutoCloseable {
         }
     }
 
-    /// The log gives way to a snapshot that was fetched because the log ended before it.
+    /// Replaces the log with a snapshot that was fetched because the log ended before it.
     public void replaceLogBy(OffsetAndEpoch id) throws IOException {
         snapshots.add(id);
         records.truncateFullyAndStartAt(id.offset());
         forgetSnapshotsBefore(id);
     }
 
-    /// Deletes the oldest snapshots and the log before their successors while they are too old or
-    /// all together too large; the latest one stays.
+    /// Deletes the oldest snapshot, and the log before its successor, while the snapshot is too old
+    /// or the total size is too large. The latest snapshot is always kept.
     ///
     /// @param retentionBytes `metadata.max.retention.bytes`, negative for no limit
     /// @param retentionMs `metadata.max.retention.ms`, negative for no limit
-    /// @param nowMs Unix epoch ms
+    /// @param nowMs the current time, in milliseconds since the epoch
     /// @return whether anything was deleted
     public boolean clean(long retentionBytes, long retentionMs, long nowMs) throws IOException {
         boolean cleaned = false;
         while (snapshots.size() > 1
                 && (isTooLarge(retentionBytes) || isFirstTooOld(retentionMs, nowMs))) {
             OffsetAndEpoch next = snapshots.higher(snapshots.first());
-            Invariant.check(next != null, "two snapshots and no second");
+            Invariant.check(next != null, "the oldest of several snapshots has no successor");
             if (next == null || next.offset() <= startOffset()) {
                 break;
             }
@@ -256,7 +265,10 @@ public final class MetadataStore implements LogView, AutoCloseable {
     private void forgetSnapshotsBefore(OffsetAndEpoch id) throws IOException {
         while (snapshots.first().compareTo(id) < 0) {
             OffsetAndEpoch old = snapshots.removeFirst();
-            log.info("Deleting snapshot {}, which {} replaces", files.path(old), id);
+            log.info(
+                    "Deleting snapshot {}, which is superseded by snapshot {}",
+                    files.path(old),
+                    id);
             disk.delete(files.path(old));
         }
     }

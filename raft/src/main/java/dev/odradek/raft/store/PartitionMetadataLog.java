@@ -25,10 +25,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata log in segment files, as any other partition's, but for its settings: nothing is
-/// deleted by age or size, only what a snapshot stands for. Source: Kafka class KafkaRaftLog.
+/// The metadata log, stored in segment files like any other partition. Records are never deleted by
+/// age or size, only when a snapshot covers them. Source: Kafka class KafkaRaftLog.
 public final class PartitionMetadataLog implements MetadataLog {
-    /// Name of the directory below `metadata.log.dir`.
+    /// The name of the directory below `metadata.log.dir`.
     public static final String DIRECTORY_NAME = InternalTopics.CLUSTER_METADATA + "-0";
 
     private final PartitionLog log;
@@ -37,7 +37,7 @@ public final class PartitionMetadataLog implements MetadataLog {
         this.log = log;
     }
 
-    /// Opens or begins the log in `<metadataLogDir>/__cluster_metadata-0`.
+    /// Opens or creates the log in `<metadataLogDir>/__cluster_metadata-0`.
     ///
     /// @param segmentBytes `metadata.log.segment.bytes`
     /// @param segmentMs `metadata.log.segment.ms`
@@ -60,7 +60,7 @@ public final class PartitionMetadataLog implements MetadataLog {
                         config));
     }
 
-    /// The same as a partition's log, to look at.
+    /// Returns the underlying partition log, for inspection only.
     public PartitionLog records() {
         return log;
     }
@@ -102,7 +102,7 @@ public final class PartitionMetadataLog implements MetadataLog {
                     Invariant.check(false, "metadata batch appended twice: %s", outcome);
             case AppendOutcome.Rejected r ->
                     throw new IOException(
-                            "metadata batch refused: " + r.error() + " " + r.detail());
+                            "The metadata log rejected a batch: " + r.error() + " " + r.detail());
         }
     }
 
@@ -131,7 +131,7 @@ public final class PartitionMetadataLog implements MetadataLog {
             }
             case LogRead.OutOfRange range ->
                     throw new IOException(
-                            log.directory() + ": offset " + offset + " is not in " + range);
+                            log.directory() + ": offset " + offset + " is out of range: " + range);
         };
     }
 
@@ -164,7 +164,7 @@ public final class PartitionMetadataLog implements MetadataLog {
             ErrorCode error = log.deleteRecordsBefore(offset);
             Invariant.check(
                     error == ErrorCode.NONE,
-                    "start at %d above the high watermark %d",
+                    "log start offset %d is above the high watermark %d",
                     offset,
                     log.highWatermark());
             log.upkeep().applyRetention();

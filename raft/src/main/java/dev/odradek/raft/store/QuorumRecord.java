@@ -5,21 +5,22 @@ import dev.odradek.wire.metadata.LeaderChangeMessage;
 
 /// A control record of the metadata log or a snapshot.
 public sealed interface QuorumRecord {
-    /// First in every epoch.
+    /// The first record of every epoch.
     record LeaderChange(LeaderChangeMessage message) implements QuorumRecord {}
 
     record KraftVersion(short version) implements QuorumRecord {}
 
     record Voters(VoterSet voters) implements QuorumRecord {}
 
-    /// First in every snapshot.
+    /// The first record of every snapshot.
     ///
-    /// @param lastContainedLogTimestampMs when the last record in it was appended
+    /// @param lastContainedLogTimestampMs the append time of the last record that the snapshot
+    ///   covers
     record SnapshotHeader(long lastContainedLogTimestampMs) implements QuorumRecord {}
 
-    /// Last in every snapshot: without it the snapshot is cut off.
+    /// The last record of every snapshot. A snapshot without it is truncated.
     record SnapshotFooter() implements QuorumRecord {}
 
-    /// Of a type that this release does not know.
+    /// A record of a type that this release does not know.
     record Unknown() implements QuorumRecord {}
 }

@@ -33,13 +33,14 @@ public final class QuorumStateFile {
     public static final String NAME = "quorum-state";
 
     private static final String REMEDY =
-            "restore it, or delete it: a voter among several then waits for an elected leader";
+            "restore the file, or delete it; a voter that is not the only one then abstains"
+                    + " until a leader is elected";
     private static final int NOT_VOTED = -1;
 
     private final Disk disk;
     private final Path path;
-    // Holds the name of the directory, which is as new as the log may be: a voter votes before its
-    // log has anything to flush. Null once that name is durable.
+    // The parent directory, which must be synced once: the metadata directory may be new, and a
+    // voter can vote before its log has flushed anything. Null once it has been synced.
     private @Nullable Path above;
 
     /// @param directory `<metadata.log.dir>/__cluster_metadata-0`
@@ -49,8 +50,8 @@ public final class QuorumStateFile {
         this.above = directory.toAbsolutePath().getParent();
     }
 
-    /// @return null when there is no such file
-    /// @throws MetadataFileException when it is not what it must be
+    /// @return null if the file does not exist
+    /// @throws MetadataFileException if the file is invalid
     public @Nullable ElectionState read() throws IOException {
         if (!disk.exists(path)) {
             return null;
@@ -61,12 +62,12 @@ public final class QuorumStateFile {
             return state == null ? state(Json.object(text)) : state;
         } catch (IllegalArgumentException e) {
             throw new MetadataFileException(
-                    path, "is no quorum state: " + e.getMessage(), REMEDY, e);
+                    path, "invalid quorum state: " + e.getMessage(), REMEDY, e);
         }
     }
 
-    /// The state for which [#format] returns exactly this text, or null if there is none. This
-    /// keeps a restart from loading the JSON parser.
+    /// Returns the state for which [#format] produces exactly this text, or null if no state does.
+    /// This keeps a restart from loading the JSON parser.
     static @Nullable ElectionState matchOwnFormat(String text) {
         var voters = new ArrayList<Object>();
         var fields = new HashMap<String, Object>(Map.of("currentVoters", voters));
@@ -86,14 +87,15 @@ public final class QuorumStateFile {
             short kraftVersion = (short) integer(fields, "data_version");
             return format(state, kraftVersion).equals(text) ? state : null;
         } catch (IllegalArgumentException | NoSuchElementException _) {
-            return null; // the JSON parser reports what is wrong
+            return null; // The JSON parser reports the problem.
         }
     }
 
     private static ElectionState state(Map<String, Object> fields) {
         long version = integer(fields, "data_version");
         if (version != 0 && version != 1) {
-            throw new IllegalArgumentException("data_version " + version + ", known are 0 and 1");
+            throw new IllegalArgumentException(
+                    "unsupported data_version " + version + ", expected 0 or 1");
         }
         int votedId = (int) integer(fields, "votedId");
         Uuid directoryId = Uuid.ZERO;
@@ -124,12 +126,12 @@ public final class QuorumStateFile {
                 && value <= Integer.MAX_VALUE) {
             return value;
         }
-        throw new IllegalArgumentException(name + " is missing or no number");
+        throw new IllegalArgumentException(name + " is missing or not an integer");
     }
 
-    /// Replaces the file; the new one is durable when this returns.
+    /// Replaces the file. The new content is durable when this method returns.
     ///
-    /// @param kraftVersion decides the file's version
+    /// @param kraftVersion determines the version of the file format
     public void write(ElectionState state, short kraftVersion) throws IOException {
         disk.writeAtomically(path, format(state, kraftVersion).getBytes(StandardCharsets.UTF_8));
         Path parent = above;

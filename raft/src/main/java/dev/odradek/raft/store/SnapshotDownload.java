@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// A snapshot that arrives from the leader piece by piece.
+/// A snapshot that is being fetched from the leader in chunks.
 public final class SnapshotDownload implements AutoCloseable {
     private final Disk disk;
     private final OffsetAndEpoch id;
@@ -39,9 +39,9 @@ public final class SnapshotDownload implements AutoCloseable {
         }
     }
 
-    /// Makes it durable, reads it through once, and gives it its name.
+    /// Flushes the file, validates it by reading it once, and renames it to its final name.
     ///
-    /// @throws MetadataFileException when it is damaged; it is thrown away then
+    /// @throws MetadataFileException if the snapshot is corrupt, in which case the file is deleted
     public void finish() throws IOException {
         file.force(true);
         file.close();
@@ -61,7 +61,7 @@ public final class SnapshotDownload implements AutoCloseable {
         disk.syncDirectory(SnapshotWriter.directoryOf(target));
     }
 
-    /// Throws it away unless it is finished.
+    /// Deletes the file unless the download has finished.
     @Override
     public void close() throws IOException {
         if (open) {

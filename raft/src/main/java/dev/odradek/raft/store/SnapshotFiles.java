@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Snapshot files of a directory, without regard to the log beside them: what formatting needs, and
-/// what [MetadataStore] builds on.
+/// The snapshot files of a directory, independent of the log. Used by formatting and by
+/// [MetadataStore].
 public final class SnapshotFiles {
     private final Disk disk;
     private final Path directory;
@@ -27,12 +27,12 @@ public final class SnapshotFiles {
         return directory.resolve(SnapshotName.of(id));
     }
 
-    /// Begins a snapshot; the header is written.
+    /// Creates a snapshot and writes its header.
     ///
-    /// @param nowMs timestamp of its batches, Unix epoch ms
-    /// @param distinction keeps it apart from another attempt at the same snapshot
-    /// @param kraftVersion at the snapshot's end
-    /// @param voters at the snapshot's end; null when the log holds none
+    /// @param nowMs the timestamp of the batches, in milliseconds since the epoch
+    /// @param distinction distinguishes the temporary file from other attempts at the same snapshot
+    /// @param kraftVersion the `kraft.version` at the snapshot's end offset
+    /// @param voters the voters at the snapshot's end offset, or null if the log has no voter set
     public SnapshotWriter create(
             OffsetAndEpoch id,
             long lastContainedLogTimestampMs,
@@ -53,10 +53,10 @@ public final class SnapshotFiles {
         return writer;
     }
 
-    /// Writes the snapshot with which a quorum of dynamic voters begins: at offset 0, without
-    /// records. The directory is made when it is missing. Source: Kafka 4.3.1 Formatter.
+    /// Writes the bootstrap snapshot of a dynamic quorum: at offset 0, without data records.
+    /// Creates the directory if it is missing. Source: Kafka 4.3.1 Formatter.
     ///
-    /// @param nowMs Unix epoch ms
+    /// @param nowMs the current time, in milliseconds since the epoch
     public void writeBootstrap(short kraftVersion, VoterSet voters, long nowMs) throws IOException {
         disk.createDirectories(directory);
         try (var writer =
@@ -69,14 +69,14 @@ public final class SnapshotFiles {
         return SnapshotReader.open(disk, path(id));
     }
 
-    /// @return null when there is no such snapshot
+    /// @return null if the snapshot does not exist
     public @Nullable Long sizeBytes(OffsetAndEpoch id) throws IOException {
         return disk.exists(path(id)) ? disk.sizeBytes(path(id)) : null;
     }
 
-    /// The bytes `[position, position + bytesMax)` of a snapshot, fewer at its end.
+    /// Reads the bytes `[position, position + bytesMax)` of a snapshot, or fewer at its end.
     ///
-    /// @return a buffer in the heap that needs no release
+    /// @return a heap buffer that needs no release
     public ByteBuf read(OffsetAndEpoch id, long position, int bytesMax) throws IOException {
         try (DiskFile file = disk.open(path(id), Disk.Access.READ)) {
             long left = Math.max(0, file.sizeBytes() - position);

@@ -4,11 +4,11 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Names of snapshot files: `<end offset, 20 digits>-<epoch, 10 digits>.checkpoint`; one that is
-/// being written has something after the epoch and ends in `.checkpoint.part`, one that is to be
-/// deleted ends in `.checkpoint.deleted`. Source: Kafka class Snapshots.
+/// The name of a snapshot file: `<end offset, 20 digits>-<epoch, 10 digits>.checkpoint`. A file
+/// that is being written has an extra part after the epoch and ends in `.checkpoint.part`. A file
+/// that is marked for deletion ends in `.checkpoint.deleted`. Source: Kafka class Snapshots.
 ///
-/// @param kind what the suffix says
+/// @param kind the state that the suffix indicates
 public record SnapshotName(OffsetAndEpoch id, Kind kind) {
     private static final int OFFSET_DIGITS = 20;
     private static final int EPOCH_DIGITS = 10;
@@ -17,26 +17,26 @@ public record SnapshotName(OffsetAndEpoch id, Kind kind) {
     private static final String PARTIAL_SUFFIX = ".checkpoint.part";
     private static final String DELETED_SUFFIX = ".checkpoint.deleted";
 
-    /// What a snapshot file is.
+    /// The state of a snapshot file.
     public enum Kind {
         WHOLE,
         PARTIAL,
         DELETED
     }
 
-    /// The name of a whole snapshot.
+    /// Returns the name of a complete snapshot.
     public static String of(OffsetAndEpoch id) {
         return idOf(id) + WHOLE_SUFFIX;
     }
 
-    /// The name of a snapshot that is being written.
+    /// Returns the name of a snapshot that is being written.
     ///
-    /// @param distinction keeps two writers apart
+    /// @param distinction distinguishes the files of different writers
     public static String partial(OffsetAndEpoch id, String distinction) {
         return idOf(id) + "-" + distinction + PARTIAL_SUFFIX;
     }
 
-    /// @return null when it is no snapshot's name
+    /// @return null if the name is not a snapshot name
     public static @Nullable SnapshotName parse(String fileName) {
         Kind kind;
         if (fileName.endsWith(PARTIAL_SUFFIX)) {

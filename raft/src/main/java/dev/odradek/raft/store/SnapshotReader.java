@@ -15,8 +15,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a file of [SnapshotWriter]'s make batch by batch. A file without a header at its start or
-/// a footer at its end is refused.
+/// Reads a file in the format of [SnapshotWriter], one batch at a time. A file without a header or
+/// a footer is rejected.
 public final class SnapshotReader implements Iterator<MetadataBatch>, AutoCloseable {
     private static final String REMEDY =
             "delete it if an older snapshot or another controller has the metadata, or restore it";
@@ -40,12 +40,12 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
 
     /// Opens the file and reads its header.
     ///
-    /// @throws MetadataFileException when it has none
+    /// @throws MetadataFileException if the file has no header
     public static SnapshotReader open(Disk disk, Path path) throws IOException {
         return open(disk, path, RecordSerde.Filter.ALL);
     }
 
-    /// As [#open(Disk, Path)], without the data records that `filter` does not accept.
+    /// Like [#open(Disk, Path)], but omits the data records that `filter` does not accept.
     static SnapshotReader open(Disk disk, Path path, RecordSerde.Filter filter) throws IOException {
         var reader = new SnapshotReader(path, disk.open(path, Disk.Access.READ), filter);
         boolean opened = false;
@@ -60,8 +60,8 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         }
     }
 
-    /// When the last record of the log that it stands for was appended, Unix epoch ms; 0 when
-    /// unknown.
+    /// Returns the append time of the last log record that the snapshot covers, in milliseconds
+    /// since the epoch, or 0 if unknown.
     public long lastContainedLogTimestampMs() {
         return lastContainedLogTimestampMs;
     }
@@ -75,7 +75,7 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         if (first == null
                 || first.quorumRecords().isEmpty()
                 || !(first.quorumRecords().getFirst() instanceof QuorumRecord.SnapshotHeader h)) {
-            throw malformed("has no snapshot header", null);
+            throw malformed("the file has no snapshot header", null);
         }
         lastContainedLogTimestampMs = h.lastContainedLogTimestampMs();
         next = first;
@@ -93,9 +93,10 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         return next != null;
     }
 
-    /// The next batch: the header's first, the footer's last.
+    /// Returns the next batch. The first batch contains the header, and the last contains the
+    /// footer.
     ///
-    /// @throws MetadataFileException when the file is damaged from here on
+    /// @throws MetadataFileException if the file is corrupt at this position
     @Override
     public MetadataBatch next() {
         MetadataBatch batch = hasNext() ? next : null;
@@ -109,19 +110,20 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
     private @Nullable MetadataBatch read() throws IOException {
         if (position == sizeBytes) {
             if (!footerSeen) {
-                throw malformed("ends without a snapshot footer", null);
+                throw malformed("the file ends without a snapshot footer", null);
             }
             return null;
         }
         long left = sizeBytes - position;
         if (left < PREFIX_BYTES) {
-            throw malformed("is cut off at byte " + position, null);
+            throw malformed("the file is truncated at byte " + position, null);
         }
         var prefix = ByteBuffer.allocate(PREFIX_BYTES);
         file.read(prefix, position);
         int length = prefix.getInt(Long.BYTES);
         if (length <= 0 || length > left - PREFIX_BYTES) {
-            throw malformed("has a batch of impossible length at byte " + position, null);
+            throw malformed(
+                    "the file has a batch with an invalid length at byte " + position, null);
         }
         var bytes = ByteBuffer.allocate(PREFIX_BYTES + length);
         file.read(bytes, position);
@@ -132,7 +134,7 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         } catch (UnsupportedRecordException e) {
             throw MetadataFileException.unsupported(path, "byte " + position, e);
         } catch (MalformedRecordException e) {
-            throw malformed("is damaged at byte " + position + ": " + e.getMessage(), e);
+            throw malformed("the file is corrupt at byte " + position + ": " + e.getMessage(), e);
         }
         for (QuorumRecord record : batch.quorumRecords()) {
             footerSeen |= record instanceof QuorumRecord.SnapshotFooter;

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a snapshot, or another file of the same make:
+/// Writes a snapshot, or another file in the same format:
 ///
 /// ```
 /// control batch: SnapshotHeader, and with kraft.version 1 also KRaftVersion and Voters
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// control batch: SnapshotFooter
 /// ```
 ///
-/// Offsets count from 0. It goes to a file of another name and takes its own in one step, once it
-/// is durable. Source: Kafka classes RecordsSnapshotWriter, BatchFileWriter.
+/// Offsets start at 0. The data goes to a temporary file, which is renamed atomically once it is
+/// durable. Source: Kafka classes RecordsSnapshotWriter, BatchFileWriter.
 public final class SnapshotWriter implements AutoCloseable {
     private final Disk disk;
     private final Path partial;
@@ -41,11 +41,11 @@ public final class SnapshotWriter implements AutoCloseable {
     private long sizeBytes;
     private boolean ended;
 
-    /// @param partial where it is written; replaced when it exists
-    /// @param target what it becomes
-    /// @param epoch of all its batches
-    /// @param nowMs timestamp of all its batches, Unix epoch ms
-    /// @param batchBytesMax size that data batches keep to
+    /// @param partial the temporary file; replaced if it exists
+    /// @param target the final path
+    /// @param epoch the epoch of all batches
+    /// @param nowMs the timestamp of all batches, in milliseconds since the epoch
+    /// @param batchBytesMax the maximum size of a data batch
     SnapshotWriter(Disk disk, Path partial, Path target, int epoch, long nowMs, int batchBytesMax)
             throws IOException {
         this.disk = disk;
@@ -58,10 +58,10 @@ public final class SnapshotWriter implements AutoCloseable {
         this.file = disk.open(partial, Disk.Access.CREATE);
     }
 
-    /// Comes first.
+    /// Writes the header. Must be called first.
     ///
-    /// @param kraftVersion 0 writes neither it nor the voters
-    /// @param voters null when the log holds none
+    /// @param kraftVersion if 0, neither the version nor the voters are written
+    /// @param voters null if the log has no voter set
     void header(long lastContainedLogTimestampMs, short kraftVersion, @Nullable VoterSet voters)
             throws IOException {
         var records = new ArrayList<QuorumRecord>();
@@ -75,12 +75,12 @@ public final class SnapshotWriter implements AutoCloseable {
         control(records);
     }
 
-    /// Appends records; where a batch is full the next one begins.
+    /// Appends records, and starts a new batch whenever the current one is full.
     ///
-    /// @throws dev.odradek.wire.codec.UnsupportedVersionException when a record's version cannot
-    ///   carry what it holds
+    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if a record's version cannot
+    ///   represent its message
     public void append(List<VersionedRecord> records) throws IOException {
-        Invariant.check(!ended, "record after the end of %s", target);
+        Invariant.check(!ended, "append to %s after it was finished or closed", target);
         for (VersionedRecord record : records) {
             value.clear();
             RecordSerde.write(record, value);
@@ -105,9 +105,9 @@ public final class SnapshotWriter implements AutoCloseable {
         nextOffset++;
     }
 
-    /// Ends the snapshot: it is durable and has its name when this returns.
+    /// Completes the snapshot. It is durable under its final name when this method returns.
     ///
-    /// @return its size in bytes
+    /// @return the size in bytes
     public long finish() throws IOException {
         finishBatch();
         control(List.of(new QuorumRecord.SnapshotFooter()));
@@ -143,11 +143,11 @@ public final class SnapshotWriter implements AutoCloseable {
 
     static Path directoryOf(Path file) {
         Path parent = file.toAbsolutePath().getParent();
-        Invariant.check(parent != null, "%s has no directory", file);
+        Invariant.check(parent != null, "%s has no parent directory", file);
         return parent == null ? file : parent;
     }
 
-    /// Throws an unfinished snapshot away.
+    /// Deletes an unfinished snapshot.
     @Override
     public void close() throws IOException {
         if (!ended) {

@@ -16,7 +16,7 @@ public final class StoredRecords {
 
     /// Reads the latest snapshot and the rest of the log in order, including uncommitted records.
     ///
-    /// @throws MetadataFileException if a file is damaged or was written by a newer release
+    /// @throws MetadataFileException if a file is corrupt or was written by a newer release
     public static void forEach(
             MetadataStore store, RecordSerde.Filter filter, Consumer<VersionedRecord> consumer)
             throws IOException {

@@ -5,20 +5,20 @@ import dev.odradek.raft.record.OffsetAndEpoch;
 import dev.odradek.raft.record.RecordSerde;
 import java.io.IOException;
 
-/// Reads what the latest snapshot and the log say about voters and `kraft.version`.
+/// Reads the voter sets and `kraft.version` values from the latest snapshot and the log.
 public final class VoterHistoryReader {
     private final MetadataStore store;
     private final VoterHistory history;
 
-    /// @param history takes what is read
+    /// @param history receives the entries
     public VoterHistoryReader(MetadataStore store, VoterHistory history) {
         this.store = store;
         this.history = history;
     }
 
-    /// Reads the snapshot and all of the log.
+    /// Reads the snapshot and the rest of the log.
     ///
-    /// @throws MetadataFileException when one of them is damaged
+    /// @throws MetadataFileException if either is corrupt
     public void readAll() throws IOException {
         var batches = new LogBatches(store, readSnapshot());
         while (batches.next()) {
@@ -32,9 +32,9 @@ public final class VoterHistoryReader {
         }
     }
 
-    /// Reads the snapshot alone.
+    /// Reads only the snapshot.
     ///
-    /// @return the offset where it ends; the log's start when there is none
+    /// @return the snapshot's end offset, or the log start offset if there is no snapshot
     public long readSnapshot() throws IOException {
         OffsetAndEpoch latest = store.latestSnapshot();
         if (latest == null) {

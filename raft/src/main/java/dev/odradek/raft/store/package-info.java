@@ -1,9 +1,9 @@
-/// What the quorum keeps on disk, under `<metadata.log.dir>/__cluster_metadata-0`: the log,
-/// `quorum-state`, the snapshots `<offset>-<epoch>.checkpoint`; and `bootstrap.checkpoint` in each
-/// log directory. Everything is as Apache Kafka 4.3.1 writes it.
+/// The quorum's files under `<metadata.log.dir>/__cluster_metadata-0`: the log, `quorum-state`, and
+/// the `<offset>-<epoch>.checkpoint` snapshots. The package also handles `bootstrap.checkpoint` in
+/// each log directory. All formats are those of Apache Kafka 4.3.1.
 ///
-/// Threads: owned by the quorum's queue, except that a snapshot is written by whoever has its
-/// records.
+/// Threads: owned by the quorum's queue, except that a snapshot is written on the thread that
+/// supplies its records.
 @NullMarked
 package dev.odradek.raft.store;
 
