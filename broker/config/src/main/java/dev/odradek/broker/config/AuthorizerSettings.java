@@ -7,20 +7,19 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What Kafka's StandardAuthorizer finds in the properties file. Kafka has no setting of these
-/// names either: it hands the whole file to the authorizer.
+/// The properties that Kafka's StandardAuthorizer reads from the properties file. They are not
+/// broker settings in Kafka either, which passes the whole file to the authorizer.
 ///
-/// @param superUsers who may do everything, whatever the access control list says
-/// @param allowsWithoutAcl whether everybody may do everything to a resource that the list does not
-///   mention
+/// @param superUsers the principals that are allowed every operation regardless of ACLs
+/// @param allowsWithoutAcl whether every operation is allowed on a resource that has no ACL
 public record AuthorizerSettings(Set<Principal> superUsers, boolean allowsWithoutAcl) {
     private static final String STANDARD =
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String SUPER_USERS = "super.users";
     private static final String ALLOWS_WITHOUT_ACL = "allow.everyone.if.no.acl.found";
 
-    /// @return null when the node has no authorizer, or another one
-    /// @throws InvalidSettingException when a super user is none
+    /// @return null if the node has no authorizer or a custom one
+    /// @throws InvalidSettingException if a super user is not a valid principal
     public static @Nullable AuthorizerSettings of(BrokerConfig config) {
         String name = config.get(SecuritySettings.AUTHORIZER_CLASS_NAME);
         if (!name.equals(STANDARD)) {
@@ -32,7 +31,7 @@ public record AuthorizerSettings(Set<Principal> superUsers, boolean allowsWithou
                         config.fileValues().getOrDefault(ALLOWS_WITHOUT_ACL, "").strip()));
     }
 
-    /// Whether a class of the user's decides.
+    /// Returns whether a custom authorizer is configured.
     static boolean isOwnClass(BrokerConfig config) {
         String name = config.get(SecuritySettings.AUTHORIZER_CLASS_NAME);
         return !name.isEmpty() && !name.equals(STANDARD);
@@ -57,7 +56,8 @@ public record AuthorizerSettings(Set<Principal> superUsers, boolean allowsWithou
         return Set.copyOf(users);
     }
 
-    /// Whether a name that is no setting has a meaning all the same.
+    /// Returns whether `name` is an authorizer property that is in use, although it is not a broker
+    /// setting.
     static boolean reads(BrokerConfig config, String name) {
         return !config.get(SecuritySettings.AUTHORIZER_CLASS_NAME).isEmpty()
                 && (name.equals(SUPER_USERS) || name.equals(ALLOWS_WITHOUT_ACL));

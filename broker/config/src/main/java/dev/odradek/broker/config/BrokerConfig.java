@@ -28,11 +28,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of one node: what its properties file says, what was changed at run time for it or
-/// for all brokers, and the values that result. Immutable; a change at run time makes a new one.
+/// The settings of one node: its properties file, the dynamic settings for this broker and for all
+/// brokers, and the resulting values. Immutable; a dynamic update creates a new instance.
 ///
-/// Which value wins: this broker's own at run time, then the cluster default at run time, then the
-/// file, then the built-in default. Source: Kafka DynamicBrokerConfig.
+/// Order of precedence: dynamic per-broker value, dynamic cluster default, properties file,
+/// built-in default. Source: Kafka DynamicBrokerConfig.
 public final class BrokerConfig {
     private final Map<String, String> file;
     private final Map<String, String> clusterDefaults;
@@ -65,19 +65,19 @@ public final class BrokerConfig {
         this.judge = judge;
     }
 
-    /// Parses and checks the properties of a node as its file and command line give them.
+    /// Parses and validates the properties from a node's file and command line.
     ///
-    /// @param properties raw values by name, providers already filled in
-    /// @throws InvalidSettingException when the node cannot start with them, with one line that
-    ///   names the setting, its value and what is allowed
+    /// @param properties raw values by name, with config provider variables already resolved
+    /// @throws InvalidSettingException if the node cannot start with these properties; the one-line
+    ///   message names the setting, its value and the valid values
     public static BrokerConfig of(Map<String, String> properties) {
         BrokerConfig config = ofTool(properties);
         Protection.check(config);
         return config;
     }
 
-    /// Parses and checks properties for a tool that serves nothing: what protects data or access is
-    /// no matter to it.
+    /// Parses and validates properties for an offline tool, without rejecting the unsupported
+    /// settings that [Protection] checks.
     ///
     /// @throws InvalidSettingException as [#of] does
     public static BrokerConfig ofTool(Map<String, String> properties) {
@@ -94,18 +94,19 @@ public final class BrokerConfig {
         return config;
     }
 
-    /// The same settings, and those that are made of them, with somebody who knows what the running
-    /// node can take over.
+    /// Returns a copy with a validator that checks whether the running node can apply an update.
+    /// Derived instances inherit it.
     ///
-    /// @param asked throws an [InvalidSettingException] for settings that it cannot
+    /// @param asked throws [InvalidSettingException] for settings that the node cannot apply
     public BrokerConfig judgedBy(Consumer<BrokerConfig> asked) {
         return new BrokerConfig(file, clusterDefaults, ownOverrides, problems, asked, variables);
     }
 
-    /// The same settings, and those derived from them, with the means to resolve variables in
-    /// values that are set at run time. Call it before [#withDynamic].
+    /// Returns a copy that can resolve variables in dynamic settings, as can the instances derived
+    /// from it. Call this before [#withDynamic].
     ///
-    /// @param environment variables of the process, for the provider that reads them
+    /// @param environment the environment variables of the process, for the environment variable
+    ///   provider
     /// @param plugins creates the config providers that are not built in
     public BrokerConfig withProviders(
             Map<String, String> environment, ValueSource.Factory plugins) {
@@ -118,7 +119,8 @@ public final class BrokerConfig {
                 DynamicVariables.of(environment, plugins));
     }
 
-    /// The message, or a substitute if it may reveal the value of a variable in a dynamic setting.
+    /// Returns the message, or a substitute if it could reveal the value of a variable in a dynamic
+    /// setting.
     public String redact(String message) {
         return variables.redact(message);
     }
@@ -128,19 +130,19 @@ public final class BrokerConfig {
         return variables;
     }
 
-    /// Asks whether the running node can take over `wanted`.
+    /// Checks that the running node can apply `wanted`.
     ///
-    /// @throws InvalidSettingException when it cannot
+    /// @throws InvalidSettingException if it cannot
     public void judge(BrokerConfig wanted) {
         judge.accept(wanted);
     }
 
-    /// The same file with what the cluster's metadata stores at run time. Entries that are not to
-    /// be changed at run time are left out, and so is what does not fit the rest; see
-    /// [DynamicRules] and [#problems]. Variables are resolved again, which may block.
+    /// Returns a copy with the dynamic settings from the cluster metadata. Entries that cannot be
+    /// updated dynamically or that conflict with other settings are skipped; see [DynamicRules] and
+    /// [#problems]. Variables are resolved again, which may block.
     ///
-    /// @param clusterDefaults what is set for all brokers
-    /// @param ownOverrides what is set for this one
+    /// @param clusterDefaults the dynamic settings for all brokers
+    /// @param ownOverrides the dynamic settings for this broker
     public BrokerConfig withDynamic(
             Map<String, String> clusterDefaults, Map<String, String> ownOverrides) {
         List<String> found = new ArrayList<>();
@@ -153,7 +155,7 @@ public final class BrokerConfig {
         return withDynamic(clusterDefaults, ownOverrides, resolved, found);
     }
 
-    /// The same with variables that are already resolved.
+    /// Returns a copy with the given dynamic settings, whose variables are already resolved.
     ///
     /// @param found receives the problems
     public BrokerConfig withDynamic(
@@ -170,8 +172,9 @@ public final class BrokerConfig {
         }
     }
 
-    /// What is set at run time without the entries that do not fit: one of them must not take the
-    /// others with it, since without a retention that was set for all brokers records could go.
+    /// Applies the dynamic settings, skipping only the conflicting entries. One bad entry must not
+    /// disable the others: losing a cluster-wide retention setting, for example, could delete
+    /// records.
     private BrokerConfig fitting(
             Map<String, String> forAll,
             Map<String, String> forThis,
@@ -185,7 +188,7 @@ public final class BrokerConfig {
         forThis.forEach((name, value) -> left.add(new Entry(fittingThis, name, value)));
         List<String> misfits = new ArrayList<>();
         boolean progress = true;
-        // More than once, since some fit only beside another.
+        // Several passes are needed because some entries are valid only together with another.
         while (progress) {
             misfits.clear();
             progress =
@@ -205,9 +208,9 @@ public final class BrokerConfig {
         return checkedWith(fittingAll, fittingThis, resolved, found);
     }
 
-    /// The same file with these changes at run time, all of them.
+    /// Returns a copy with all of the given dynamic settings applied.
     ///
-    /// @throws InvalidSettingException when the values do not fit together
+    /// @throws InvalidSettingException if the values conflict
     public BrokerConfig checkedWith(
             Map<String, String> clusterDefaults,
             Map<String, String> ownOverrides,
@@ -227,50 +230,50 @@ public final class BrokerConfig {
         return config;
     }
 
-    /// The value of a broker setting; null only where the setting's type says so.
-    @SuppressWarnings({"unchecked", "NullAway"}) // parsed() stores what the setting itself made
+    /// Returns the value of a broker setting; null only if the setting's type is nullable.
+    @SuppressWarnings({"unchecked", "NullAway"}) // parsed() stores the value that this setting parsed
     public <T extends @Nullable Object> T get(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;
     }
 
-    /// The value of a broker setting for one listener: `listener.name.<listener>.<setting>` where
-    /// it is given.
+    /// Returns the value of a broker setting for one listener; `listener.name.<listener>.<setting>`
+    /// takes precedence if set.
     ///
-    /// @param listener name of the listener in any case
+    /// @param listener the listener name, case-insensitive
     public <T extends @Nullable Object> T getForListener(String listener, Setting<T> setting) {
         String text = effective.get(ofListener(listener, setting));
         return text == null ? get(setting) : setting.parse(text);
     }
 
-    /// Whether a custom `principal.builder.class` names the clients of a listener.
+    /// Returns whether the listener uses a custom `principal.builder.class`.
     public boolean hasOwnPrincipals(String listener) {
         return !getForListener(listener, SecuritySettings.PRINCIPAL_BUILDER_CLASS)
                 .equals(SecuritySettings.PRINCIPAL_BUILDER_CLASS.defaultValue());
     }
 
-    /// The value of a broker setting that is given for one mechanism of a listener,
-    /// `listener.name.<listener>.<mechanism>.<setting>`; null where none is.
+    /// Returns the value of `listener.name.<listener>.<mechanism>.<setting>`, or null if it is not
+    /// set.
     ///
-    /// @param listener name of the listener in any case
-    /// @param mechanism name of the SASL mechanism in any case
+    /// @param listener the listener name, case-insensitive
+    /// @param mechanism the SASL mechanism name, case-insensitive
     public <T extends @Nullable Object> @Nullable T getForMechanism(
             String listener, String mechanism, Setting<T> setting) {
         String text = effective.get(ofMechanism(listener, mechanism, setting));
         return text == null ? null : setting.parse(text);
     }
 
-    /// Whether a listener has a value of its own.
+    /// Returns whether the setting is overridden for the listener.
     public boolean isSetForListener(String listener, Setting<?> setting) {
         return effective.containsKey(ofListener(listener, setting));
     }
 
-    /// The name under which the value is given that holds for a listener.
+    /// Returns the property name that supplies the setting's value for the listener.
     public String nameForListener(String listener, Setting<?> setting) {
         return isSetForListener(listener, setting) ? ofListener(listener, setting) : setting.name();
     }
 
-    /// What the names of all settings begin with that are given for one listener.
+    /// Returns the prefix of all per-listener settings of the listener.
     static String listenerPrefix(String listener) {
         return "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
     }
@@ -279,22 +282,22 @@ public final class BrokerConfig {
         return listenerPrefix(listener) + setting.name();
     }
 
-    /// The name under which [#getForMechanism] finds a value.
+    /// Returns the property name that [#getForMechanism] looks up.
     public static String ofMechanism(String listener, String mechanism, Setting<?> setting) {
         return listenerPrefix(listener) + mechanism.toLowerCase(Locale.ROOT) + "." + setting.name();
     }
 
-    /// Whether a value is given anywhere, be it equal to the default.
+    /// Returns whether the setting is set explicitly, even if to its default.
     public boolean isSet(Setting<?> setting) {
         return effective.containsKey(setting.name());
     }
 
-    /// Number of this node, at least 0.
+    /// The ID of this node, at least 0.
     public int nodeId() {
         return get(NodeSettings.NODE_ID);
     }
 
-    /// What this node is; never empty.
+    /// The roles of this node; never empty.
     public Set<NodeRole> roles() {
         Set<NodeRole> roles = EnumSet.noneOf(NodeRole.class);
         for (String role : get(NodeSettings.PROCESS_ROLES)) {
@@ -303,30 +306,30 @@ public final class BrokerConfig {
         return roles;
     }
 
-    /// Whether this node is a broker, alone or besides being a controller.
+    /// Whether this node has the broker role.
     public boolean isBroker() {
         return roles().contains(NodeRole.BROKER);
     }
 
-    /// Whether this node is a controller, alone or besides being a broker.
+    /// Whether this node has the controller role.
     public boolean isController() {
         return roles().contains(NodeRole.CONTROLLER);
     }
 
-    /// Addresses that are bound and advertised.
+    /// The bound and advertised listeners.
     public ListenerPlan listeners() {
         return listeners;
     }
 
-    /// The listeners that this node binds: those of the roles that it has.
+    /// The listeners that this node binds for its roles.
     public List<Listener> servedListeners() {
         return listeners().bound().stream()
                 .filter(each -> listeners().isController(each) ? isController() : isBroker())
                 .toList();
     }
 
-    /// The fixed voters of `controller.quorum.voters`, one for each id; empty where the voters are
-    /// found in the metadata log.
+    /// The static voters from `controller.quorum.voters`, one per ID; empty if the voters are read
+    /// from the metadata log.
     public List<Voter> voters() {
         return voters;
     }
@@ -338,7 +341,7 @@ public final class BrokerConfig {
                 .toList();
     }
 
-    /// Directories of the logs, as written in the properties; at least one.
+    /// The log directories as written in the properties; never empty.
     public List<Path> logDirs() {
         return paths(
                 logDirNames(),
@@ -352,7 +355,7 @@ public final class BrokerConfig {
                 .toList();
     }
 
-    /// Directory of the metadata log: `metadata.log.dir`, or the first log directory.
+    /// The directory of the metadata log: `metadata.log.dir`, or else the first log directory.
     public Path metadataLogDir() {
         String dir = get(QuorumSettings.METADATA_LOG_DIR);
         return dir == null
@@ -360,7 +363,7 @@ public final class BrokerConfig {
                 : LocalPath.of(dir, "configuration " + QuorumSettings.METADATA_LOG_DIR.name());
     }
 
-    /// Log directories that get no new replicas.
+    /// The log directories that receive no new replicas.
     public List<Path> cordonedLogDirs() {
         List<String> cordoned = get(LogSettings.CORDONED_LOG_DIRS);
         return cordoned.contains(CrossChecks.ALL_DIRS)
@@ -368,14 +371,14 @@ public final class BrokerConfig {
                 : paths(cordoned, LogSettings.CORDONED_LOG_DIRS);
     }
 
-    /// Limits of `max.connections.per.ip.overrides`: connections by host or address.
+    /// The connection limits from `max.connections.per.ip.overrides`, by host name or address.
     public Map<String, Integer> maxConnectionsPerIpOverrides() {
         return CrossChecks.ipOverrides(get(NetworkSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES));
     }
 
-    /// What people should know about these settings at the start, each entry one line: unknown
-    /// settings with what may have been meant, settings that are known and not acted upon yet,
-    /// settings that do not fit the role, values that do something unexpected.
+    /// Returns the warnings to log at startup, one line each: unknown settings with suggestions,
+    /// settings that are not implemented yet, settings that do not apply to the node's roles, and
+    /// values with surprising effects.
     public List<String> startWarnings() {
         return Stream.concat(StartWarnings.of(this).stream(), ValueWarnings.of(this).stream())
                 .toList();
@@ -386,33 +389,36 @@ public final class BrokerConfig {
         return dirs == null ? get(LogSettings.LOG_DIR) : dirs;
     }
 
-    /// Raw values of the properties file, with `node.id` and `broker.id` standing for each other.
+    /// The raw values of the properties file. If only one of `node.id` and `broker.id` is set, the
+    /// other has the same value.
     public Map<String, String> fileValues() {
         return file;
     }
 
-    /// Raw values set at run time for all brokers, with their variables unresolved.
+    /// The raw dynamic settings for all brokers, with variables unresolved.
     public Map<String, String> clusterDefaults() {
         return clusterDefaults;
     }
 
-    /// Raw values set at run time for this broker, with their variables unresolved.
+    /// The raw dynamic settings for this broker, with variables unresolved.
     public Map<String, String> ownOverrides() {
         return ownOverrides;
     }
 
-    /// Lines for people about what is stored at run time and not used as it says; empty as a rule.
+    /// One-line descriptions of the stored dynamic settings that are not applied as written;
+    /// normally empty.
     public List<String> problems() {
         return problems;
     }
 
-    /// What people should know about settings that were changed at run time, each entry one line:
-    /// the [#problems], and changes that do nothing on this node.
+    /// Returns the warnings about dynamic settings, one line each: the [#problems], and updates
+    /// that have no effect on this node.
     public List<String> runTimeWarnings() {
         return Stream.concat(problems.stream(), IdleChanges.of(this).stream()).toList();
     }
 
-    /// Raw values that win, unknown names among them; without those that only a default gives.
+    /// The raw values after applying precedence, including unknown names and excluding built-in
+    /// defaults.
     public Map<String, String> effective() {
         return effective;
     }
@@ -435,7 +441,7 @@ public final class BrokerConfig {
             Map<String, String> ownOverrides) {
         Map<String, String> result = new TreeMap<>(file);
         for (Map<String, String> layer : List.of(clusterDefaults, ownOverrides)) {
-            // A stronger layer's log.roll.hours beats a weaker layer's log.roll.ms.
+            // log.roll.hours in a layer of higher precedence overrides log.roll.ms in a lower one.
             layer.forEach((name, value) -> {
                 BrokerSynonyms.of(name).forEach(result::remove);
                 result.put(name, value);

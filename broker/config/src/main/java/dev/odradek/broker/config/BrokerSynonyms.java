@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Broker settings that stand in for each other, and settings that are given for one listener only.
+/// Synonyms of broker settings, including per-listener names.
 ///
 /// Source: Kafka DynamicBrokerConfig.brokerConfigSynonyms.
 public final class BrokerSynonyms {
@@ -13,8 +13,8 @@ public final class BrokerSynonyms {
                     List.of("log.roll.ms", "log.roll.hours"),
                     List.of("log.roll.jitter.ms", "log.roll.jitter.hours"),
                     List.of("log.retention.ms", "log.retention.minutes", "log.retention.hours"));
-    // One way only: the scheduler's interval is a default of the flush interval, and has a life of
-    // its own.
+    // This pair is one-way: the scheduler interval is the default of the flush interval, but is
+    // also a setting of its own.
     private static final List<String> FLUSH =
             List.of("log.flush.interval.ms", "log.flush.scheduler.interval.ms");
     private static final Pattern FOR_ONE_LISTENER =
@@ -31,8 +31,7 @@ public final class BrokerSynonyms {
 
     private BrokerSynonyms() {}
 
-    /// The names to look a setting up by, the stronger first, itself among them; without looking
-    /// past a listener's prefix.
+    /// Returns the name and its synonyms in order of precedence. A listener prefix is not removed.
     public static List<String> of(String name) {
         for (List<String> family : FAMILIES) {
             if (family.contains(name)) {
@@ -42,13 +41,13 @@ public final class BrokerSynonyms {
         return name.equals(FLUSH.getFirst()) ? FLUSH : List.of(name);
     }
 
-    /// The same, and behind a name with a listener's prefix the name without it.
+    /// Like [#of], but a name with a listener prefix is followed by its base name.
     public static List<String> withListeners(String name) {
         String base = baseName(name);
         return base.equals(name) ? of(name) : List.of(name, base);
     }
 
-    /// The name without `listener.name.X.`, and without the mechanism behind it where it has one.
+    /// Returns the name without its `listener.name.X.` prefix and SASL mechanism prefix, if any.
     public static String baseName(String name) {
         Matcher matcher = FOR_ONE_LISTENER.matcher(name);
         if (!matcher.matches()) {
@@ -62,7 +61,7 @@ public final class BrokerSynonyms {
                 .orElseGet(() -> oauth.matches() ? oauth.group(1) : behind);
     }
 
-    /// Whether the name is for one listener only.
+    /// Returns whether the name has a listener prefix.
     static boolean isForOneListener(String name) {
         return FOR_ONE_LISTENER.matcher(name).matches();
     }

@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// What a stored subscription to client metrics says. Source: Kafka 4.3.1 ClientMetricsConfigs.
+/// A parsed client metrics subscription. Source: Kafka 4.3.1 ClientMetricsConfigs.
 ///
-/// @param metrics prefixes of the wanted names; `*` means all
-/// @param intervalMs how often clients are to push
-/// @param match what the client's attributes must look like, by their names; empty for all clients
+/// @param metrics prefixes of the subscribed metric names; `*` means all
+/// @param intervalMs the interval at which clients push metrics
+/// @param match the patterns that client attributes must match, by attribute name; empty matches
+///   all clients
 public record ClientMetricsConfig(
         List<String> metrics, int intervalMs, Map<String, Pattern> match) {
     public static final String CLIENT_INSTANCE_ID = "client_instance_id";
@@ -24,7 +25,7 @@ public record ClientMetricsConfig(
     public static final String CLIENT_SOURCE_ADDRESS = "client_source_address";
     public static final String CLIENT_SOURCE_PORT = "client_source_port";
 
-    /// Stands for all metrics among the prefixes.
+    /// The prefix that selects all metrics.
     public static final String ALL_METRICS = "*";
 
     private static final Set<String> ATTRIBUTES =
@@ -36,8 +37,8 @@ public record ClientMetricsConfig(
                     CLIENT_SOURCE_ADDRESS,
                     CLIENT_SOURCE_PORT);
 
-    /// Reads what a controller has let in. Should another release have stored something else, its
-    /// default counts, and a condition that cannot be read is true of no client.
+    /// Parses a subscription that a controller has accepted. An invalid value stored by another
+    /// release falls back to the default, and a condition that cannot be parsed matches no client.
     public static ClientMetricsConfig of(Map<String, String> stored) {
         Map<String, Pattern> match = new HashMap<>();
         for (String pair : value(ClientMetricsSettings.MATCH, stored)) {
@@ -61,9 +62,9 @@ public record ClientMetricsConfig(
                 : setting.parse(text);
     }
 
-    /// One `attribute=pattern` of `match`.
+    /// One `attribute=pattern` entry of `match`.
     public record Condition(String attribute, Pattern pattern) {
-        /// @return null when it is none
+        /// @return null if `pair` is not a valid condition
         public static @Nullable Condition of(String pair) {
             String[] parts = pair.split("=", -1);
             if (parts.length != 2 || !ATTRIBUTES.contains(parts[0].trim())) {

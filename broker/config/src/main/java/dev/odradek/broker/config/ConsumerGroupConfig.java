@@ -6,11 +6,11 @@ import dev.odradek.broker.config.table.GroupSettings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
 import java.util.Map;
 
-/// The settings that hold for a consumer group or a share group: its own, as far as the broker's
-/// bounds let them, and the broker's for the rest. Source: Kafka 4.3.1 GroupConfig.evaluate.
+/// The effective settings of a consumer group or share group: the group's overrides, clamped to the
+/// broker's bounds, with the broker's values as defaults. Source: Kafka 4.3.1 GroupConfig.evaluate.
 public record ConsumerGroupConfig(
         int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
-    /// @param own what was set for the group, by name
+    /// @param own the group's overrides, by name
     public static ConsumerGroupConfig of(BrokerConfig broker, Map<String, String> own) {
         return new ConsumerGroupConfig(
                 value(
@@ -33,7 +33,7 @@ public record ConsumerGroupConfig(
                         broker.get(GroupSettings.GROUP_CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS)));
     }
 
-    /// The same for a share group.
+    /// Returns the effective settings of a share group.
     public static ConsumerGroupConfig ofShareGroup(BrokerConfig broker, Map<String, String> own) {
         return new ConsumerGroupConfig(
                 value(
@@ -56,7 +56,8 @@ public record ConsumerGroupConfig(
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_ASSIGNMENT_INTERVAL_MS)));
     }
 
-    /// What holds for a group: its own value within the broker's bounds, or the broker's.
+    /// Returns the group's override clamped to the broker's bounds, or the broker's value if there
+    /// is none.
     static int value(
             Map<String, String> own, Setting<Integer> setting, int inherited, int least, int most) {
         String text = own.get(setting.name());

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What must hold between the settings of a node. Source: Kafka KafkaConfig.validateValues.
+/// Validates the constraints between the settings of a node. Source: Kafka
+/// KafkaConfig.validateValues.
 final class CrossChecks {
     static final String ALL_DIRS = "*";
     private static final long MIB = 1024 * 1024;
@@ -36,7 +37,7 @@ final class CrossChecks {
         this.voterIds = config.voters().stream().map(Voter::id).collect(Collectors.toSet());
     }
 
-    /// @throws InvalidSettingException with one line about the first rule that is broken
+    /// @throws InvalidSettingException with a one-line message for the first violated constraint
     static void check(BrokerConfig config) {
         var checks = new CrossChecks(config);
         checks.node();
@@ -48,7 +49,7 @@ final class CrossChecks {
         checks.http();
     }
 
-    /// Reads `host:limit` pairs.
+    /// Parses `host:limit` pairs.
     static Map<String, Integer> ipOverrides(String text) {
         Setting<String> setting = NetworkSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES;
         Map<String, Integer> limits = new HashMap<>();
@@ -77,7 +78,7 @@ final class CrossChecks {
                 nodeId == brokerId,
                 NodeSettings.BROKER_ID,
                 brokerId,
-                "must be equal to node.id=" + nodeId + ", or absent");
+                "must be equal to node.id=" + nodeId + ", or not set");
     }
 
     private void http() {
@@ -113,7 +114,7 @@ final class CrossChecks {
                 retentionMs >= 1 || retentionMs == -1,
                 LogSettings.LOG_RETENTION_MS,
                 retentionMs,
-                "must be at least 1, or -1 for ever");
+                "must be at least 1, or -1 for unlimited retention");
         long dedupeBytes = config.get(CleanerSettings.LOG_CLEANER_DEDUPE_BUFFER_SIZE);
         int cleaners = config.get(CleanerSettings.LOG_CLEANER_THREADS);
         require(
@@ -134,7 +135,7 @@ final class CrossChecks {
                 cordoned.contains(ALL_DIRS) ? cordoned.size() == 1 : dirs.containsAll(cordoned),
                 setting,
                 String.join(",", cordoned),
-                "must be * alone, or be among the log directories " + String.join(",", dirs));
+                "must be either * or a subset of the log directories " + String.join(",", dirs));
     }
 
     private void replication() {
@@ -158,28 +159,24 @@ final class CrossChecks {
                 !voterIds.isEmpty() || !config.bootstrapControllers().isEmpty(),
                 QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                 "(empty)",
-                "either this or controller.quorum.bootstrap.servers must name the controllers");
+                "either this setting or controller.quorum.bootstrap.servers must list the" + " controllers");
         if (config.isController()) {
             require(
                     voterIds.isEmpty() || voterIds.contains(config.nodeId()),
                     QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                     config.voters(),
-                    "must have an entry for node.id="
-                            + config.nodeId()
-                            + ", since process.roles has controller");
+                    "must contain an entry for node.id=" + config.nodeId() + " because process.roles includes controller");
         } else {
             require(
                     !voterIds.contains(config.nodeId()),
                     QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                     config.voters(),
-                    "must have no entry for node.id="
-                            + config.nodeId()
-                            + ", since process.roles is broker alone");
+                    "must not contain an entry for node.id=" + config.nodeId() + " because process.roles does not include controller");
             require(
                     !config.get(QuorumSettings.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE),
                     QuorumSettings.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE,
                     true,
-                    "must be false, since process.roles is broker alone");
+                    "must be false because process.roles does not include controller");
         }
     }
 
@@ -191,7 +188,7 @@ final class CrossChecks {
                 early == null || boundNames.containsAll(early),
                 NodeSettings.EARLY_START_LISTENERS,
                 early == null ? "" : String.join(",", early),
-                "must be among the names in " + NetworkSettings.LISTENERS);
+                "must only contain listener names defined in " + NetworkSettings.LISTENERS);
         Setting<List<String>> controllerNames = QuorumSettings.CONTROLLER_LISTENER_NAMES;
         String shown = String.join(",", plan.controllerNames());
         if (config.isController()) {
@@ -199,13 +196,13 @@ final class CrossChecks {
                     boundNames.containsAll(plan.controllerNames()),
                     controllerNames,
                     shown,
-                    "each must be a name in listeners, since process.roles has controller");
+                    "each name must be defined in listeners because process.roles includes" + " controller");
         } else {
             require(
                     plan.boundForController().isEmpty(),
                     controllerNames,
                     shown,
-                    "none may be a name in listeners, since process.roles is broker alone");
+                    "must not contain a name defined in listeners because process.roles does" + " not include controller");
             for (String name : plan.controllerNames()) {
                 require(
                         plan.protocols().containsKey(ListenerPlan.upper(name)),
@@ -225,7 +222,7 @@ final class CrossChecks {
                         !ListenerPlan.WILDCARD.equals(listener.host()),
                         NetworkSettings.ADVERTISED_LISTENERS,
                         listener,
-                        "must be an address that others can reach, not 0.0.0.0");
+                        "must be a routable address, not 0.0.0.0");
             }
         }
     }
@@ -237,7 +234,7 @@ final class CrossChecks {
                 !told.isEmpty(),
                 NetworkSettings.ADVERTISED_LISTENERS,
                 plan.bound(),
-                "must have a listener that is not among controller.listener.names");
+                "must contain a listener that is not in controller.listener.names");
         require(
                 told.contains(plan.interBroker()),
                 ReplicationSettings.INTER_BROKER_LISTENER_NAME,
@@ -247,7 +244,7 @@ final class CrossChecks {
                 boundNames.containsAll(told),
                 NetworkSettings.ADVERTISED_LISTENERS,
                 String.join(",", told),
-                "each must be a name in listeners: " + String.join(", ", boundNames));
+                "each name must be defined in listeners: " + String.join(", ", boundNames));
     }
 
     private void controllerListenersOnly() {
@@ -255,14 +252,13 @@ final class CrossChecks {
                 plan.advertisedController().size() == plan.bound().size(),
                 NetworkSettings.LISTENERS,
                 plan.bound(),
-                "must be those of controller.listener.names, since process.roles is controller"
-                        + " alone");
+                "must only contain the listeners in controller.listener.names because" + " process.roles does not include broker");
         require(
                 !config.isSet(ReplicationSettings.INTER_BROKER_LISTENER_NAME)
                         || !plan.controllerNames().contains(plan.interBroker()),
                 QuorumSettings.CONTROLLER_LISTENER_NAMES,
                 String.join(",", plan.controllerNames()),
-                "must not have inter.broker.listener.name=" + plan.interBroker());
+                "must not contain inter.broker.listener.name=" + plan.interBroker());
     }
 
     private void connections() {
@@ -278,7 +274,7 @@ final class CrossChecks {
                 !config.maxConnectionsPerIpOverrides().isEmpty() || perIp != 0,
                 NetworkSettings.MAX_CONNECTIONS_PER_IP,
                 perIp,
-                "may be 0 only together with max.connections.per.ip.overrides");
+                "may be 0 only if max.connections.per.ip.overrides is set");
         long idleMs = config.get(NetworkSettings.CONNECTIONS_MAX_IDLE_MS);
         int delayMs = config.get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS);
         require(

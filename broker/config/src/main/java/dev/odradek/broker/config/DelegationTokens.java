@@ -6,18 +6,18 @@ import dev.odradek.controller.spi.TokenSettings;
 import dev.odradek.metadata.TokenSecret;
 import org.jspecify.annotations.Nullable;
 
-/// What a node's settings say of delegation tokens.
+/// Reads the delegation token settings of a node.
 public final class DelegationTokens {
     private DelegationTokens() {}
 
-    /// What brokers and controllers derive the tokens' own secrets from; null when there are to be
-    /// no tokens.
+    /// Returns the master secret from which brokers and controllers derive each token's secret, or
+    /// null if tokens are disabled.
     public static @Nullable TokenSecret secret(BrokerConfig config) {
         Password password = config.get(SecuritySettings.DELEGATION_TOKEN_SECRET_KEY);
         return password == null ? null : TokenSecret.of(password.secret());
     }
 
-    /// What a controller needs to know.
+    /// Returns the token settings for a controller.
     public static TokenSettings settings(BrokerConfig config) {
         return new TokenSettings(
                 secret(config),

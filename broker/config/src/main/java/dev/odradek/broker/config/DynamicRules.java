@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Which broker settings may be changed at run time, and at which level. Source: Kafka
+/// Decides which broker settings can be updated dynamically, and at which level. Source: Kafka
 /// DynamicBrokerConfig.
 public final class DynamicRules {
-    /// Only with a listener's prefix.
+    /// Key store and trust store settings, which can be updated only with a listener prefix.
     static final Set<String> STORES =
             Set.of(
                     "ssl.keystore.type",
@@ -31,29 +31,29 @@ public final class DynamicRules {
                     "ssl.keystore.key",
                     "ssl.truststore.certificates");
 
-    /// With a listener's prefix these too may be set for all brokers.
+    /// Limits that can be set as a cluster default even with a listener prefix.
     private static final Set<String> LISTENER_LIMITS =
             Set.of("max.connections", "max.connection.creation.rate", "num.network.threads");
 
     private DynamicRules() {}
 
-    /// The row of a broker setting, be it for files or for run time only; null when unknown.
+    /// Returns the definition of a broker setting, including dynamic-only ones, or null if the name
+    /// is unknown.
     public static @Nullable Setting<?> find(String name) {
         Setting<?> setting = Settings.find(Scope.BROKER, name);
         return setting == null ? Settings.find(Scope.BROKER_AT_RUN_TIME, name) : setting;
     }
 
-    /// Whether a setting, named without any prefix, may be changed at run time at all.
+    /// Returns whether the setting, named without a prefix, can be updated dynamically.
     public static boolean isDynamic(String name) {
         Setting<?> setting = find(name);
         return setting != null && setting.mode() != UpdateMode.READ_ONLY;
     }
 
-    /// What of a stored map can be used, each entry as [StoredValue] reads it; the rest is left
-    /// out.
+    /// Returns the usable entries of a stored configuration, each as [StoredValue] interprets it.
     ///
-    /// @param forOneBroker whether the map is one broker's own, rather than the cluster default
-    /// @param problems gets a line for people about each entry that is not used as it says
+    /// @param forOneBroker whether the entries are per-broker settings rather than cluster defaults
+    /// @param problems receives a one-line message for each entry that is not applied as written
     static Map<String, String> usable(
             Map<String, String> stored,
             boolean forOneBroker,
@@ -89,11 +89,12 @@ public final class DynamicRules {
         return read;
     }
 
-    /// Checks a map that someone wants to store, as a whole.
+    /// Validates a complete dynamic configuration before it is stored.
     ///
-    /// @param variables null to leave values with variables to the broker that can resolve them
-    /// @throws InvalidSettingException with one line about what may not be changed, or is no valid
-    ///   value
+    /// @param variables null to skip values with variables, which are validated by the broker that
+    ///   can resolve them
+    /// @throws InvalidSettingException if a setting cannot be updated dynamically or a value is
+    ///   invalid
     public static void check(
             Map<String, String> wanted,
             boolean forOneBroker,
@@ -147,7 +148,8 @@ public final class DynamicRules {
         return setting != null && setting.mode() == UpdateMode.PER_BROKER;
     }
 
-    /// The row of a setting that may be changed at run time, with or without a listener's prefix.
+    /// Returns the definition of a dynamic setting, named with or without a listener prefix, or
+    /// null.
     private static @Nullable Setting<?> dynamic(String name) {
         String base = BrokerSynonyms.baseName(name);
         return isDynamic(base) ? find(base) : null;

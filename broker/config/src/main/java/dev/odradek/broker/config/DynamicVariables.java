@@ -18,11 +18,12 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The values of `${provider:path:key}` variables in broker settings that are changed at run time
-/// (KIP-421). The metadata log keeps the variable, and each node resolves it with the providers of
-/// its file, of the cluster default and of its own dynamic settings. Immutable.
+/// The values of `${provider:path:key}` variables in dynamic broker settings (KIP-421). The
+/// metadata log stores the variable, and each node resolves it with the providers defined in its
+/// file, the cluster defaults and its own dynamic settings. Immutable.
 public final class DynamicVariables {
-    /// Without environment variables and custom providers, which only a running node has.
+    /// An instance without environment variables and custom providers, which only a running node
+    /// has.
     static final DynamicVariables NONE = new DynamicVariables(Map.of(), null, Map.of(), Map.of());
 
     private static final String VALUE = "value";
@@ -33,7 +34,7 @@ public final class DynamicVariables {
     /// Resolved values by their stored text.
     private final Map<String, String> resolved;
 
-    /// Resolved values that a message might quote and must not, by their stored text.
+    /// Resolved values that must not appear in messages, by their stored text.
     private final Map<String, String> confidential;
 
     private DynamicVariables(
@@ -47,7 +48,8 @@ public final class DynamicVariables {
         this.confidential = confidential;
     }
 
-    /// @param environment variables of the process, for the provider that reads them
+    /// @param environment the environment variables of the process, for the environment variable
+    ///   provider
     /// @param plugins creates the providers that are not built in
     static DynamicVariables of(Map<String, String> environment, ValueSource.Factory plugins) {
         return new DynamicVariables(environment, plugins, Map.of(), Map.of());
@@ -146,7 +148,8 @@ public final class DynamicVariables {
                 setting, className, "only the built-in providers are available here");
     }
 
-    /// Messages never quote passwords, and a valid number or boolean is public: clients need it.
+    /// Passwords need no redaction because messages never quote them. A valid number or boolean is
+    /// public because clients need it.
     private static boolean isConfidential(String name, String value) {
         Setting<?> setting = DynamicRules.find(BrokerSynonyms.baseName(name));
         return setting == null
@@ -154,7 +157,8 @@ public final class DynamicVariables {
                         || (setting.type().isScalar() && setting.admitted(value) != null));
     }
 
-    /// The value of a stored text: the text itself if it has no variable that a provider knows.
+    /// Returns the resolved value of a stored text, or the text itself if no provider resolves a
+    /// variable in it.
     public String apply(String text) {
         return resolved.getOrDefault(text, text);
     }
@@ -168,14 +172,14 @@ public final class DynamicVariables {
         return values;
     }
 
-    /// The message, unless it shares a word with a confidential value. Messages quote values in
-    /// many forms, such as one entry of a list or a normalized path, so replacing them would not be
-    /// safe.
+    /// Returns the message, or a substitute if it shares a word with a confidential value. Messages
+    /// quote values in many forms, such as one entry of a list or a normalized path, so replacing
+    /// only the value would not be safe.
     String redact(String message) {
         return redact(message, this);
     }
 
-    /// The same for a message that may also quote values from before a change.
+    /// Redacts a message that may also quote values from before an update.
     public String redact(String message, DynamicVariables before) {
         Set<String> quoted = new TreeSet<>();
         BiConsumer<String, String> check =

@@ -1,12 +1,12 @@
 package dev.odradek.broker.config;
 
-/// How many letters two words differ by: inserted, left out, replaced, or swapped with their
-/// neighbour.
+/// The edit distance between two words, counting insertions, deletions, substitutions and
+/// transpositions of adjacent characters.
 final class EditDistance {
     private EditDistance() {}
 
-    /// @param limit where counting may stop: any result at or above it only says that it is not
-    ///   below
+    /// @param limit the cutoff: a result at or above it only means that the distance is at least
+    ///   `limit`
     static int between(String a, String b, int limit) {
         if (Math.abs(a.length() - b.length()) >= limit) {
             return limit;

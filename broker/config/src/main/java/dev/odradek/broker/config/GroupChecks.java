@@ -8,10 +8,10 @@ import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.List;
 import java.util.Map;
 
-/// What must hold between the settings of the group coordinators. Source: Kafka
+/// Validates the constraints between the group coordinator settings. Source: Kafka
 /// GroupCoordinatorConfig, ShareGroupConfig.
 final class GroupChecks {
-    /// A setting and the two that bound it.
+    /// A setting and the two settings that define its minimum and maximum.
     private record Bounded(Setting<Integer> least, Setting<Integer> value, Setting<Integer> most) {}
 
     private static final List<Bounded> BOUNDED =
@@ -65,7 +65,7 @@ final class GroupChecks {
                             StreamsGroupSettings.GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS,
                             StreamsGroupSettings.GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS));
 
-    /// Which of them a value set at run time is pulled into, instead of being refused.
+    /// The settings whose dynamic values are clamped to their bounds instead of being rejected.
     private static final List<String> CLAMPED =
             List.of(
                     GroupSettings.GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS.name(),
@@ -74,7 +74,7 @@ final class GroupChecks {
 
     private GroupChecks() {}
 
-    /// @throws InvalidSettingException with one line about the first rule that is broken
+    /// @throws InvalidSettingException with a one-line message for the first violated constraint
     static void check(BrokerConfig config) {
         for (Bounded bounded : BOUNDED) {
             int least = config.get(bounded.least());
@@ -84,14 +84,7 @@ final class GroupChecks {
                     value >= least && value <= most,
                     bounded.value(),
                     value,
-                    "must be from "
-                            + bounded.least()
-                            + "="
-                            + least
-                            + " to "
-                            + bounded.most()
-                            + "="
-                            + most);
+                    "must be between " + bounded.least() + "=" + least + " and " + bounded.most() + "=" + most);
         }
         longerThanHeartbeat(
                 config,
@@ -124,16 +117,16 @@ final class GroupChecks {
                 assignors.size() == 1,
                 ShareGroupSettings.GROUP_SHARE_ASSIGNORS,
                 String.join(",", assignors),
-                "must be exactly one assignor");
+                "must contain exactly one assignor");
         List<String> protocols = config.get(GroupSettings.GROUP_COORDINATOR_REBALANCE_PROTOCOLS);
         require(
                 protocols.contains("classic"),
                 GroupSettings.GROUP_COORDINATOR_REBALANCE_PROTOCOLS,
                 String.join(",", protocols),
-                "classic must be among them");
+                "must include classic");
     }
 
-    /// Pulls the assignment intervals into their bounds. Source: Kafka
+    /// Clamps the assignment intervals to their bounds. Source: Kafka
     /// GroupCoordinatorConfig.clampDynamicConfigs.
     static void clamp(Map<String, String> raw) {
         for (Bounded bounded : BOUNDED) {
@@ -162,7 +155,7 @@ final class GroupChecks {
                 sessionMs > heartbeatMs,
                 session,
                 sessionMs,
-                "must be more than " + heartbeat + "=" + heartbeatMs);
+                "must be greater than " + heartbeat + "=" + heartbeatMs);
     }
 
     private static void require(boolean holds, Setting<?> setting, Object value, String rule) {

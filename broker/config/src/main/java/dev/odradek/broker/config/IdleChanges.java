@@ -13,16 +13,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Settings that were changed at run time and do nothing on this node, though DescribeConfigs shows
-/// them as in force.
+/// Finds dynamic settings that have no effect on this node, although DescribeConfigs reports them
+/// as applied.
 final class IdleChanges {
     private static final String AT_START =
-            "a node reads it from its properties file when it starts; set it there and restart the"
-                    + " node";
+            "it is only read from the properties file at startup; set it there and restart the" + " node";
 
     private IdleChanges() {}
 
-    /// @return a line for people about each of them
+    /// @return a one-line warning for each such setting
     static List<String> of(BrokerConfig config) {
         Map<String, String> changes = new TreeMap<>(config.clusterDefaults());
         changes.putAll(config.ownOverrides());
@@ -53,11 +52,11 @@ final class IdleChanges {
 
     private static @Nullable String reason(String name, Setting<?> setting, boolean speaksTls) {
         return switch (setting.standing()) {
-            case NOT_YET -> "it is not acted upon yet";
+            case NOT_YET -> "it is not implemented yet";
             case ACTED_ON_AT_START, FOR_SASL_LISTENERS -> AT_START;
             case ACTED_ON ->
                     isOutOfPlace(name, setting)
-                            ? "it holds for all listeners alike; set " + setting + " instead"
+                            ? "it cannot be set per listener; set " + setting + " instead"
                             : null;
             case FOR_TLS_LISTENERS ->
                     speaksTls && setting.equals(SslSettings.SSL_ENGINE_FACTORY_CLASS)
@@ -67,7 +66,8 @@ final class IdleChanges {
         };
     }
 
-    /// Whether a name has a listener's prefix and its setting holds for all listeners alike.
+    /// Returns whether the name has a listener prefix although the setting cannot be set per
+    /// listener.
     static boolean isOutOfPlace(String name, Setting<?> setting) {
         return BrokerSynonyms.isForOneListener(name)
                 && !RunningChecks.CONNECTIONS.contains(setting)

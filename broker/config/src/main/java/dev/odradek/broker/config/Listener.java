@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One entry of `listeners` or `advertised.listeners`.
 ///
-/// @param name in upper case
-/// @param protocol what it speaks
-/// @param host name or address to bind to or to advertise, IPv6 without brackets; null where the
-///   entry names none: to bind, every interface; to advertise, this machine's canonical host name
-/// @param port 0 is any free port: what is advertised is then the port that was bound
+/// @param name the listener name in upper case
+/// @param protocol the security protocol
+/// @param host the host name or address, IPv6 without brackets; null if the entry has none, which
+///   binds all interfaces and advertises the canonical host name of this machine
+/// @param port the port; 0 binds any free port and advertises the port that was bound
 public record Listener(String name, SecurityProtocol protocol, @Nullable String host, int port) {
 
     @Override

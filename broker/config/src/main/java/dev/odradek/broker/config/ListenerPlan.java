@@ -19,17 +19,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which addresses a node binds, which it advertises, and to whom each belongs.
+/// The listeners that a node binds and advertises, and the role that each serves.
 ///
 /// Source: Kafka AbstractKafkaConfig (listeners, security protocols, inter-broker listener),
 /// KafkaConfig (effectiveAdvertisedBrokerListeners, effectiveAdvertisedControllerListeners).
 ///
-/// @param protocols security protocol of each listener name that is known
-/// @param bound all of `listeners`
-/// @param controllerNames `controller.listener.names`, the first is how brokers reach controllers
-/// @param advertisedBroker what clients and other brokers are told
-/// @param advertisedController what is told to those who look for this controller
-/// @param interBroker name of the listener between brokers
+/// @param protocols the security protocol of each known listener name
+/// @param bound all entries of `listeners`
+/// @param controllerNames `controller.listener.names`; brokers use the first to connect to
+///   controllers
+/// @param advertisedBroker the listeners advertised to clients and other brokers
+/// @param advertisedController the listeners advertised for this controller
+/// @param interBroker the name of the inter-broker listener
 public record ListenerPlan(
         Map<String, SecurityProtocol> protocols,
         List<Listener> bound,
@@ -56,19 +57,19 @@ public record ListenerPlan(
         return bound.stream().filter(listener -> !isController(listener)).toList();
     }
 
-    /// The listeners for controllers and those who look for one.
+    /// The controller listeners.
     public List<Listener> boundForController() {
         return bound.stream().filter(this::isController).toList();
     }
 
-    /// What a listener speaks, be it bound here or where other nodes are reached.
+    /// Returns the security protocol of a listener of this node or of another node.
     ///
-    /// @param listener its name in any case
-    /// @throws IllegalArgumentException when `listener.security.protocol.map` does not have it
+    /// @param listener the listener name, case-insensitive
+    /// @throws IllegalArgumentException if the listener is not in `listener.security.protocol.map`
     public SecurityProtocol protocol(String listener) {
         SecurityProtocol protocol = protocols.get(upper(listener));
         if (protocol == null) {
-            throw new IllegalArgumentException("no protocol of listener " + listener);
+            throw new IllegalArgumentException("No security protocol is defined for listener " + listener);
         }
         return protocol;
     }
@@ -130,8 +131,7 @@ public record ListenerPlan(
             protocols.put(upper(pair.substring(0, colon).trim()), protocol);
         }
         List<String> controllerNames = config.get(QuorumSettings.CONTROLLER_LISTENER_NAMES);
-        // As long as nothing but PLAINTEXT is in sight, controller listeners need no entry of their
-        // own.
+        // Controller listeners default to PLAINTEXT as long as no other protocol is in use.
         if (!config.isSet(setting)
                 && controllerNames.stream().noneMatch(ListenerPlan::isSecure)
                 && config.get(NetworkSettings.LISTENERS).stream()
@@ -172,7 +172,7 @@ public record ListenerPlan(
             Setting<?> setting, String entry, Map<String, SecurityProtocol> protocols) {
         Matcher matcher = ENTRY.matcher(entry);
         if (!matcher.matches()) {
-            throw refused(setting, entry, "must be NAME://host:port, [address] for IPv6");
+            throw refused(setting, entry, "must have the form NAME://host:port, with an IPv6 address in brackets");
         }
         String name = upper(matcher.group(1));
         SecurityProtocol protocol = protocols.get(name);
@@ -186,7 +186,7 @@ public record ListenerPlan(
         }
         int port = port(matcher.group(3));
         if (port < 0) {
-            throw refused(setting, entry, "the port must be from 0 to 65535");
+            throw refused(setting, entry, "the port must be between 0 and 65535");
         }
         String host = matcher.group(2);
         return new Listener(name, protocol, host.isEmpty() ? null : host, port);
@@ -254,9 +254,9 @@ public record ListenerPlan(
         return result;
     }
 
-    /// What stands in for a controller listener that is not advertised: for the first one without
-    /// an address of its own, this node's entry among the voters; otherwise the host name of the
-    /// machine.
+    /// Returns the address to advertise for a controller listener that is missing from
+    /// `advertised.listeners`. If it binds all interfaces, the first controller listener uses this
+    /// node's voter address, and otherwise the machine's host name is used.
     private static Listener reachable(BrokerConfig config, Listener listener, boolean first) {
         boolean anywhere = listener.host() == null || listener.host().equals(WILDCARD);
         if (!anywhere) {

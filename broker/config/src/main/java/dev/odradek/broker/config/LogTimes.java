@@ -3,17 +3,18 @@ package dev.odradek.broker.config;
 import dev.odradek.broker.config.table.LogSettings;
 import java.util.concurrent.TimeUnit;
 
-/// Times that can be given in finer and coarser units, where the finest that is set wins.
+/// Resolves the log settings that can be given in several time units. The finest unit that is set
+/// takes precedence.
 final class LogTimes {
     private LogTimes() {}
 
-    /// Age in ms at which a segment is closed.
+    /// Returns the age in ms at which a segment is rolled.
     static long rollMs(BrokerConfig config) {
         Long ms = config.get(LogSettings.LOG_ROLL_MS);
         return ms != null ? ms : TimeUnit.HOURS.toMillis(config.get(LogSettings.LOG_ROLL_HOURS));
     }
 
-    /// Most ms that are taken off that age.
+    /// Returns the maximum jitter in ms that is subtracted from the roll age.
     static long rollJitterMs(BrokerConfig config) {
         Long ms = config.get(LogSettings.LOG_ROLL_JITTER_MS);
         return ms != null
@@ -21,7 +22,7 @@ final class LogTimes {
                 : TimeUnit.HOURS.toMillis(config.get(LogSettings.LOG_ROLL_JITTER_HOURS));
     }
 
-    /// How many ms records are kept; any negative number is -1, for ever.
+    /// Returns the retention time in ms; any negative value becomes -1 (unlimited).
     static long retentionMs(BrokerConfig config) {
         Long ms = config.get(LogSettings.LOG_RETENTION_MS);
         Integer minutes = config.get(LogSettings.LOG_RETENTION_MINUTES);
@@ -35,7 +36,7 @@ final class LogTimes {
         return Math.max(result, -1);
     }
 
-    /// How many ms a record may wait for being forced to disk.
+    /// Returns the maximum time in ms that a record may remain unflushed.
     static long flushMs(BrokerConfig config) {
         Long ms = config.get(LogSettings.LOG_FLUSH_INTERVAL_MS);
         return ms != null ? ms : config.get(LogSettings.LOG_FLUSH_SCHEDULER_INTERVAL_MS);

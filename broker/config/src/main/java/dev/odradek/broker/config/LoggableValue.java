@@ -6,7 +6,7 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.Settings;
 import org.jspecify.annotations.Nullable;
 
-/// The value of a setting as a log may show it. Source: Kafka 4.3.1 KafkaConfig.loggableValue.
+/// Hides sensitive setting values for logging. Source: Kafka 4.3.1 KafkaConfig.loggableValue.
 public final class LoggableValue {
     private static final int TOPIC = 2;
     private static final int BROKER = 4;
@@ -16,8 +16,8 @@ public final class LoggableValue {
 
     private LoggableValue() {}
 
-    /// @param resourceType whose setting it is, by Kafka's number
-    /// @return `[hidden]` for a password, and for a setting that nobody knows
+    /// @param resourceType Kafka's ID of the config resource type
+    /// @return `[hidden]` for a password or an unknown setting
     public static @Nullable String of(int resourceType, String name, @Nullable String value) {
         return switch (resourceType) {
             case BROKER_LOGGER, CLIENT_METRICS -> value;

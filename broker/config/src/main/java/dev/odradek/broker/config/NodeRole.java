@@ -1,6 +1,6 @@
 package dev.odradek.broker.config;
 
-/// What a node is.
+/// A role in `process.roles`.
 public enum NodeRole {
     BROKER,
     CONTROLLER

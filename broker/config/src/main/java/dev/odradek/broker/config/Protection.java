@@ -14,7 +14,7 @@ import java.util.Objects;
 public final class Protection {
     private Protection() {}
 
-    /// @throws InvalidSettingException with one line about the first such setting
+    /// @throws InvalidSettingException with a one-line message for the first such setting
     public static void check(BrokerConfig config) {
         for (Map.Entry<String, String> entry : config.effective().entrySet()) {
             Setting<?> setting =

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a running node can change by how much. Source: Kafka DynamicThreadPool,
+/// Limits on the dynamic updates that a running node can apply. Source: Kafka DynamicThreadPool,
 /// DynamicListenerConfig, ConnectionQuotas.ListenerConnectionQuota.
 public final class RunningChecks {
     private static final List<Setting<Integer>> THREADS =
@@ -32,8 +32,8 @@ public final class RunningChecks {
 
     private RunningChecks() {}
 
-    /// @throws InvalidSettingException with one line about the first change that cannot be made
-    ///   while running
+    /// @throws InvalidSettingException with a one-line message for the first update that cannot be
+    ///   applied dynamically
     public static void check(BrokerConfig before, BrokerConfig after) {
         for (Setting<Integer> setting : THREADS) {
             threads(setting, before.get(setting), after.get(setting));
@@ -50,21 +50,17 @@ public final class RunningChecks {
         listeners(before, after);
     }
 
-    /// Why no running node takes a value, whatever it has now, though a file may have it; null when
-    /// there is no reason.
+    /// Returns the error for a value that is valid in the properties file but never as a dynamic
+    /// update, or null if the value is acceptable.
     ///
-    /// @param name of the setting, with a listener's prefix or without
+    /// @param name the setting name, with or without a listener prefix
     static @Nullable String refusal(String name, Setting<?> setting, Object value) {
         if (!(value instanceof Integer number) || number > 0) {
             return null;
         }
         if (CONNECTIONS.contains(setting)) {
-            // Without connections nobody could take the limit back.
-            return "Invalid "
-                    + name
-                    + " "
-                    + number
-                    + ": nobody could connect any more, not even to change it; must be at least 1";
+            // With a limit of 0, no client could connect to undo the change.
+            return "Invalid " + name + " " + number + ": must be at least 1, or no client could connect, not even to" + " undo the change";
         }
         return THREADS.contains(setting)
                 ? threadsLine(name, number) + ", value should be at least 1"
@@ -131,7 +127,7 @@ public final class RunningChecks {
         return listeners.stream().map(Listener::name).collect(Collectors.toSet());
     }
 
-    /// What is set for one listener and cannot be changed while it is open.
+    /// Returns the per-listener settings that cannot be updated while the listener is open.
     private static Map<String, String> fixed(BrokerConfig config, String listener) {
         String prefix = BrokerConfig.listenerPrefix(listener);
         Map<String, String> values = new TreeMap<>();

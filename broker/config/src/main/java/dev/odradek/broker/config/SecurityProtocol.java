@@ -2,7 +2,7 @@ package dev.odradek.broker.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// How a listener speaks, with the numbers that registrations carry.
+/// The security protocol of a listener, with the ID that registrations use.
 public enum SecurityProtocol {
     PLAINTEXT(0),
     SSL(1),
@@ -15,22 +15,22 @@ public enum SecurityProtocol {
         this.id = (short) id;
     }
 
-    /// The number in broker and controller registrations.
+    /// The ID used in broker and controller registrations.
     public short id() {
         return id;
     }
 
-    /// Whether clients log in by SASL.
+    /// Whether clients authenticate with SASL.
     public boolean isSasl() {
         return this == SASL_PLAINTEXT || this == SASL_SSL;
     }
 
-    /// Whether all of it is encrypted by TLS.
+    /// Whether connections are encrypted with TLS.
     public boolean isTls() {
         return this == SSL || this == SASL_SSL;
     }
 
-    /// The protocol of this name in any case; null when there is none.
+    /// Returns the protocol with this name, ignoring case, or null if there is none.
     static @Nullable SecurityProtocol of(String name) {
         for (SecurityProtocol protocol : values()) {
             if (protocol.name().equalsIgnoreCase(name)) {

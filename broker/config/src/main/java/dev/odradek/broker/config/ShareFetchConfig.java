@@ -5,16 +5,16 @@ import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.ShareGroupSettings;
 import java.util.Map;
 
-/// The settings by which a share group is handed records: its own, as far as the broker's bounds
-/// let them, and the broker's for the rest. Source: Kafka 4.3.1 GroupConfig.evaluate.
+/// The effective record delivery settings of a share group: the group's overrides, clamped to the
+/// broker's bounds, with the broker's values as defaults. Source: Kafka 4.3.1 GroupConfig.evaluate.
 ///
-/// @param recordLockMs how long a member has a record
-/// @param deliveryCountLimit how often a record is handed out
-/// @param recordLocksMax records of a partition that may be in flight
-/// @param offsetReset where the group begins: `earliest`, `latest`, or `by_duration:` and how far
-///   back
-/// @param readCommitted whether records of open and aborted transactions are left out
-/// @param renewsLocks whether members may prolong their hold on a record
+/// @param recordLockMs the duration of a member's acquisition lock on a record
+/// @param deliveryCountLimit the maximum number of delivery attempts for a record
+/// @param recordLocksMax the maximum number of in-flight records per partition
+/// @param offsetReset the initial position: `earliest`, `latest`, or `by_duration:` followed by a
+///   duration
+/// @param readCommitted whether records of open and aborted transactions are skipped
+/// @param renewsLocks whether members may renew an acquisition lock
 public record ShareFetchConfig(
         int recordLockMs,
         int deliveryCountLimit,
@@ -22,7 +22,7 @@ public record ShareFetchConfig(
         String offsetReset,
         boolean readCommitted,
         boolean renewsLocks) {
-    /// @param own what was set for the group, by name
+    /// @param own the group's overrides, by name
     public static ShareFetchConfig of(BrokerConfig broker, Map<String, String> own) {
         return new ShareFetchConfig(
                 ConsumerGroupConfig.value(
@@ -48,7 +48,7 @@ public record ShareFetchConfig(
                 value(own, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE));
     }
 
-    @SuppressWarnings("unchecked") // as Setting.parse
+    @SuppressWarnings("unchecked") // same cast as in Setting.parse
     private static <T> T value(Map<String, String> own, Setting<T> setting) {
         String text = own.get(setting.name());
         Object stored = text == null ? null : StoredValue.of(setting, text).value();

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What people should know about the settings of a node when it starts.
+/// Collects the warnings about a node's settings that are logged at startup.
 final class StartWarnings {
     private StartWarnings() {}
 
@@ -39,36 +39,31 @@ final class StartWarnings {
                 outOfPlace.add(name);
             } else if (setting.standing() == Standing.ACTED_ON_BY_CONTROLLERS
                     && !config.isController()) {
-                warnings.add(name + " is ignored: only controllers have a use for it");
+                warnings.add(name + " is ignored because it only applies to controllers");
             }
         }
         if (!unknown.isEmpty()) {
             warnings.add(
-                    "Unknown settings are "
-                            + (hasOwnClass(config) ? "left to your classes: " : "ignored: ")
-                            + String.join(", ", unknown));
+                    "Unknown settings are " + (hasOwnClass(config) ? "passed to plug-ins: " : "ignored: ") + String.join(", ", unknown));
         }
         if (!notYet.isEmpty()) {
-            warnings.add("Settings that are not acted upon yet: " + String.join(", ", notYet));
+            warnings.add("Ignoring settings that are not implemented yet: " + String.join(", ", notYet));
         }
         if (!outOfPlace.isEmpty()) {
             warnings.add(
-                    "Settings that hold for all listeners alike are ignored for one: "
-                            + String.join(", ", outOfPlace));
+                    "Ignoring settings that cannot be set per listener: " + String.join(", ", outOfPlace));
         }
         List<String> controllerListeners = config.listeners().controllerNames();
         if (!config.isController() && controllerListeners.size() > 1) {
             warnings.add(
-                    "Only the first of controller.listener.names="
-                            + String.join(",", controllerListeners)
-                            + " is used, since process.roles is broker alone");
+                    "Only the first entry of controller.listener.names=" + String.join(",", controllerListeners) + " is used because process.roles does not include controller");
         }
         clientCertificates(config, warnings);
         heartbeat(config, warnings);
         return List.copyOf(warnings);
     }
 
-    /// Where clients log in by SASL, only the listener's own setting asks for certificates, too.
+    /// A SASL listener requests client certificates only if the setting has that listener's prefix.
     private static void clientCertificates(BrokerConfig config, List<String> warnings) {
         Setting<String> setting = SslSettings.SSL_CLIENT_AUTH;
         if (config.get(setting).equals(setting.defaultValue())) {
@@ -78,13 +73,7 @@ final class StartWarnings {
             if (listener.protocol() == SecurityProtocol.SASL_SSL
                     && !config.isSetForListener(listener.name(), setting)) {
                 warnings.add(
-                        setting
-                                + "="
-                                + config.get(setting)
-                                + " does not hold for listener "
-                                + listener.name()
-                                + ", whose clients log in by SASL: to ask them for certificates, set "
-                                + BrokerConfig.ofListener(listener.name(), setting));
+                        setting + "=" + config.get(setting) + " does not apply to listener " + listener.name() + ", which uses SASL authentication; to request client" + " certificates there, set " + BrokerConfig.ofListener(listener.name(), setting));
             }
         }
     }
@@ -94,16 +83,12 @@ final class StartWarnings {
         int sessionMs = config.get(NodeSettings.BROKER_SESSION_TIMEOUT_MS);
         if (2L * heartbeatMs > sessionMs) {
             warnings.add(
-                    "broker.heartbeat.interval.ms="
-                            + heartbeatMs
-                            + " should be at most half of broker.session.timeout.ms="
-                            + sessionMs
-                            + ", or a broker loses its place between two heartbeats");
+                    "broker.heartbeat.interval.ms=" + heartbeatMs + " should be at most half of broker.session.timeout.ms=" + sessionMs + ", or a broker may be fenced between two heartbeats");
         }
     }
 
-    /// A policy is told the whole properties file, and may know any name in it. Whether somebody
-    /// else is told all settings.
+    /// Returns whether a plug-in is configured that receives the whole properties file and may
+    /// therefore use any name in it.
     private static boolean hasOwnClass(BrokerConfig config) {
         boolean hasPolicy =
                 config.get(NodeSettings.CREATE_TOPIC_POLICY_CLASS_NAME) != null
@@ -128,7 +113,7 @@ final class StartWarnings {
                         config.get(TieredStorageSettings.REMOTE_LOG_METADATA_MANAGER_IMPL_PREFIX));
     }
 
-    /// The setting whose name is nearest, if it is near enough to have been meant.
+    /// Returns the setting with the most similar name, or null if none is close enough to suggest.
     private static @Nullable String meant(String name) {
         String nearest = null;
         int least = Math.clamp(name.length() / 4, 1, 3) + 1;

@@ -4,17 +4,18 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
 import org.jspecify.annotations.Nullable;
 
-/// What a stored text counts as. Another release may have stored what this one would refuse, so it
-/// is never judged like new input: it counts as what is nearest to it and keeps all records.
+/// The interpretation of a stored value. Another release may have stored a value that this release
+/// would reject, so it is not validated like new input. It falls back to the nearest valid value
+/// that deletes no records.
 ///
-/// @param value null where what holds without it holds
-/// @param problem a line for people when the value is not what the text says, else null
+/// @param value the value to use, or null to behave as if the setting were not stored
+/// @param problem a one-line warning if the value differs from the stored text, otherwise null
 public record StoredValue(@Nullable Object value, @Nullable String problem) {
     public static StoredValue of(Setting<?> setting, String text) {
         return of(setting, text, text);
     }
 
-    /// @param stored the text before its variables were resolved, which is what a problem quotes
+    /// @param stored the text before its variables were resolved; a problem quotes this text
     public static StoredValue of(Setting<?> setting, String text, String stored) {
         Object value = setting.admitted(text);
         if (value != null) {
@@ -24,7 +25,7 @@ public record StoredValue(@Nullable Object value, @Nullable String problem) {
         String instead =
                 standIn == null
                         ? "; it is ignored until it is changed"
-                        : "; until it is changed it counts as " + shown(standIn);
+                        : "; using " + shown(standIn) + " until it is changed";
         return new StoredValue(standIn, setting.refusal(stored) + instead);
     }
 

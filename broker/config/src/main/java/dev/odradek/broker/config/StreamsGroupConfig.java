@@ -4,15 +4,15 @@ import dev.odradek.broker.config.table.GroupOverrideSettings;
 import dev.odradek.broker.config.table.StreamsGroupSettings;
 import java.util.Map;
 
-/// The settings that hold for a streams group: its own, as far as the broker's bounds let them, and
-/// the broker's for the rest. Source: Kafka 4.3.1 GroupConfig.evaluate.
+/// The effective settings of a streams group: the group's overrides, clamped to the broker's
+/// bounds, with the broker's values as defaults. Source: Kafka 4.3.1 GroupConfig.evaluate.
 public record StreamsGroupConfig(
         int sessionTimeoutMs,
         int heartbeatIntervalMs,
         int assignmentIntervalMs,
         int initialRebalanceDelayMs,
         int standbyReplicas) {
-    /// @param own what was set for the group, by name
+    /// @param own the group's overrides, by name
     public static StreamsGroupConfig of(BrokerConfig broker, Map<String, String> own) {
         return new StreamsGroupConfig(
                 ConsumerGroupConfig.value(

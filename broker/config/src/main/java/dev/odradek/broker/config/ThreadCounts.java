@@ -4,11 +4,11 @@ import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 
-/// The number of threads for each kind of work, from Kafka's thread settings and the machine. Work
-/// gets at least as many processors as Kafka would give it with the same settings, and more on a
-/// large machine. All counts are upper bounds: threads start when they are needed.
+/// The number of threads for each kind of work, derived from Kafka's thread settings and the
+/// processor count. Each kind gets at least as many processors as Kafka would give it with the same
+/// settings, and more on a large machine. All counts are upper bounds: threads start on demand.
 ///
-/// @param processors available to the node
+/// @param processors the number of processors available to the node
 public record ThreadCounts(BrokerConfig config, int processors) {
     private static final int THREADS_MIN = 2;
 
@@ -44,12 +44,14 @@ public record ThreadCounts(BrokerConfig config, int processors) {
         return withinMachine(Math.max(kafkaThreads, processors / 2));
     }
 
-    /// For computation that Kafka does on the network threads of one listener: TLS handshakes.
+    /// Threads for computation that Kafka does on the network threads of one listener: TLS
+    /// handshakes.
     public int networkWork(String listener) {
         return computation(networkThreads(listener));
     }
 
-    /// For computation that Kafka does on the network threads of all listeners: authentication.
+    /// Threads for computation that Kafka does on the network threads of all listeners:
+    /// authentication.
     public int networkWork() {
         long threads = 0;
         for (Listener listener : config.listeners().bound()) {
@@ -58,18 +60,18 @@ public record ThreadCounts(BrokerConfig config, int processors) {
         return computation((int) Math.min(threads, processors));
     }
 
-    /// For computation that Kafka does on its request handler threads.
+    /// Threads for computation that Kafka does on its request handler threads.
     public int handlerWork() {
         return computation(ioThreads());
     }
 
-    /// For work that Kafka does on its request handler threads and that may block, on a disk or in
-    /// a plug-in. Not limited by the processors.
+    /// Threads for work that Kafka does on its request handler threads and that may block on a disk
+    /// or in a plug-in. Not limited by the processor count.
     public int blockingHandlerWork() {
         return Math.max(Math.max(ioThreads(), BLOCKING_THREADS_MIN), processors / 4);
     }
 
-    /// For computation that no setting of Kafka's governs: a quarter of the processors.
+    /// Threads for computation that no Kafka setting governs: a quarter of the processors.
     public static int shareOfMachine(int processors) {
         return Math.max(THREADS_MIN, processors / 4);
     }

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The settings that hold for one topic: its own, else what the broker says for all topics, else
-/// the default.
+/// The effective settings of one topic: its overrides, then the broker's topic defaults, then the
+/// built-in defaults.
 ///
-/// Immutable. Make a new one when the topic's overrides or the broker's configuration change.
-/// Source: Kafka LogConfig, KafkaConfig.extractLogConfigMap.
+/// Immutable. Create a new instance when the topic's overrides or the broker's configuration
+/// change. Source: Kafka LogConfig, KafkaConfig.extractLogConfigMap.
 public final class TopicConfig {
     private final Map<String, Object> values;
     private final Map<String, String> overrides;
@@ -30,8 +30,8 @@ public final class TopicConfig {
         this.problems = List.copyOf(problems);
     }
 
-    /// @param overrides raw values that the topic has of its own, as any release may have stored
-    ///   them: read as [StoredValue] says; an unknown name counts as absent
+    /// @param overrides the topic's raw overrides, which any release may have stored; each is
+    ///   interpreted by [StoredValue], and unknown names are ignored
     public static TopicConfig of(BrokerConfig broker, Map<String, String> overrides) {
         Map<String, Object> values = new HashMap<>(brokerDefaults(broker));
         List<String> problems = new ArrayList<>();
@@ -57,7 +57,8 @@ public final class TopicConfig {
         return new TopicConfig(values, overrides, problems);
     }
 
-    /// What topics without overrides get: every topic setting that has a broker setting behind it.
+    /// Returns the values for a topic without overrides, taken from the broker's settings where a
+    /// synonym exists.
     static Map<String, Object> brokerDefaults(BrokerConfig broker) {
         Map<String, Object> values = new HashMap<>();
         for (Setting<?> setting : Settings.of(Scope.TOPIC).values()) {
@@ -68,9 +69,9 @@ public final class TopicConfig {
         return values;
     }
 
-    /// The value that a topic has of its own, or the built-in default; for settings that brokers
-    /// cannot set for all topics.
-    @SuppressWarnings("unchecked") // StoredValue has the class of T
+    /// Returns the topic's override or the built-in default. Use it for settings that have no
+    /// broker-level default.
+    @SuppressWarnings("unchecked") // StoredValue holds a value of type T
     public static <T> T own(Map<String, String> overrides, Setting<T> setting) {
         String text = overrides.get(setting.name());
         Object value = text == null ? null : StoredValue.of(setting, text).value();
@@ -97,46 +98,47 @@ public final class TopicConfig {
         }
     }
 
-    /// The value of a topic setting; null only where the setting's type says so.
-    @SuppressWarnings({"unchecked", "NullAway"}) // of() stores what the setting itself made
+    /// Returns the value of a topic setting; null only if the setting's type is nullable.
+    @SuppressWarnings({"unchecked", "NullAway"}) // of() stores the value that this setting parsed
     public <T extends @Nullable Object> T get(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;
     }
 
-    /// The topic's own raw values.
+    /// The topic's raw overrides.
     public Map<String, String> overrides() {
         return overrides;
     }
 
-    /// Lines for people about overrides that are not used as they say; empty as a rule.
+    /// One-line descriptions of the overrides that are not applied as written; normally empty.
     public List<String> problems() {
         return problems;
     }
 
-    /// Size in bytes at which a segment is closed; the internal override for tests wins.
+    /// The size in bytes at which a segment is rolled. The internal override for tests takes
+    /// precedence.
     public int segmentBytes() {
         Integer internal = get(TopicSettings.INTERNAL_SEGMENT_BYTES);
         return internal == null ? get(TopicSettings.SEGMENT_BYTES) : internal;
     }
 
-    /// Whether old records of a key give way to newer ones.
+    /// Whether `cleanup.policy` includes compaction.
     public boolean isCompacted() {
         return get(TopicSettings.CLEANUP_POLICY).contains("compact");
     }
 
-    /// Whether old segments are deleted by age and size.
+    /// Whether `cleanup.policy` includes deletion by age and size.
     public boolean isDeleted() {
         return get(TopicSettings.CLEANUP_POLICY).contains("delete");
     }
 
-    /// Whether records get the broker's time instead of the producer's.
+    /// Whether records get the broker's timestamp instead of the producer's.
     public boolean isLogAppendTime() {
         return get(TopicSettings.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
     }
 
-    /// Age in ms at which a segment is closed, before jitter; a compacted one no later than its
-    /// longest lag.
+    /// The age in ms at which a segment is rolled, before jitter. For a compacted topic it is
+    /// capped by `max.compaction.lag.ms`.
     public long segmentMs() {
         long segmentMs = get(TopicSettings.SEGMENT_MS);
         long lagMs = get(TopicSettings.MAX_COMPACTION_LAG_MS);

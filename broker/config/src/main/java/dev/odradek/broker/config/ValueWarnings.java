@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What people should know at the start about values that are allowed and hardly meant.
+/// Collects startup warnings about values that are valid but probably unintended.
 final class ValueWarnings {
     private ValueWarnings() {}
 
@@ -21,11 +21,11 @@ final class ValueWarnings {
                         return;
                     }
                     if (setting.type() == SettingType.LIST && hasRepeatedEntry(setting, text)) {
-                        warnings.add("An entry that comes twice counts once: " + name + "=" + text);
+                        warnings.add("Ignoring duplicate entries in " + name + "=" + text);
                     }
                     if (RunningChecks.CONNECTIONS.contains(setting)
                             && isZero(setting.admitted(text))) {
-                        warnings.add("Nobody can connect, since " + name + "=0");
+                        warnings.add("No client can connect because " + name + "=0");
                     }
                 });
         return warnings;

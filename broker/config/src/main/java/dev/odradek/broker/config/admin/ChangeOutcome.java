@@ -3,14 +3,13 @@ package dev.odradek.broker.config.admin;
 import java.util.Map;
 import java.util.Optional;
 
-/// What became of a wish to change the configuration of a resource.
+/// The result of validating a change to the configuration of a resource.
 public sealed interface ChangeOutcome {
-    /// It may be stored.
+    /// The change is valid and may be stored.
     ///
-    /// @param written values to store by name, empty to remove one; entries that change nothing are
-    ///   left out, except for brokers, where storing the same once more makes them look at files
-    ///   again
-    /// @param stored everything the resource then has
+    /// @param written the values to store by name, empty to remove one. Unchanged entries are
+    ///   omitted, except for brokers, where storing the same value again makes them reload files
+    /// @param stored the complete configuration of the resource after the change
     record Accepted(Map<String, Optional<String>> written, Map<String, String> stored)
             implements ChangeOutcome {
         public Accepted {
@@ -19,11 +18,11 @@ public sealed interface ChangeOutcome {
         }
     }
 
-    /// It may not.
+    /// The change is rejected.
     ///
-    /// @param errorCode Kafka's number: 40 INVALID_CONFIG, 42 INVALID_REQUEST, 17
+    /// @param errorCode Kafka's error code: 40 INVALID_CONFIG, 42 INVALID_REQUEST, 17
     ///   INVALID_TOPIC_EXCEPTION
-    /// @param message one line for people
+    /// @param message a one-line error message
     record Refused(short errorCode, String message) implements ChangeOutcome {
         static final short INVALID_CONFIG = 40;
         static final short INVALID_REQUEST = 42;

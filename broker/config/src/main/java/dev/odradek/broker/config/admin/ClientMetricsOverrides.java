@@ -10,15 +10,16 @@ import dev.odradek.broker.config.table.Settings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a subscription to client metrics may say. Source: Kafka ClientMetricsConfigs.validate.
+/// Validates the configuration of a client metrics subscription. Source: Kafka
+/// ClientMetricsConfigs.validate.
 final class ClientMetricsOverrides {
     private static final int LEAST_INTERVAL_MS = 100;
     private static final int MOST_INTERVAL_MS = 3_600_000;
 
     private ClientMetricsOverrides() {}
 
-    /// @param changed the values that it does not have yet
-    /// @return null when the subscription may have them
+    /// @param changed the new or changed values
+    /// @return null if the values are valid
     static @Nullable Refused check(Map<String, String> changed) {
         for (Map.Entry<String, String> entry : changed.entrySet()) {
             Setting<?> setting = Settings.find(Scope.CLIENT_METRICS, entry.getKey());

@@ -22,12 +22,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the table of settings tells the controller. Source: Kafka ControllerConfigurationValidator
-/// and KafkaConfigSchema.
+/// Gives the controller the validation rules and defaults of the settings table. Source: Kafka
+/// ControllerConfigurationValidator and KafkaConfigSchema.
 public final class ClusterConfigRules implements ConfigRules {
     private final Supplier<BrokerConfig> node;
 
-    /// @param node the configuration of this node that holds right now; from any thread
+    /// @param node supplies the current configuration of this node; called from any thread
     public ClusterConfigRules(Supplier<BrokerConfig> node) {
         this.node = node;
     }
@@ -68,8 +68,8 @@ public final class ClusterConfigRules implements ConfigRules {
         return new ConfigChanges(node.get());
     }
 
-    /// Whether settings fit a broker's file can be judged by that broker alone. It has done so when
-    /// the change came through it; one that was sent to a controller is judged without.
+    /// Only a broker itself can validate settings against its properties file, which it does before
+    /// forwarding a change. A change sent directly to a controller is validated without that file.
     private ChangeOutcome.@Nullable Refused validateBroker(
             String name, Map<String, String> configs, Map<String, String> before) {
         if (name.isEmpty()) {
@@ -133,8 +133,8 @@ public final class ClusterConfigRules implements ConfigRules {
                 : effective(setting, overrides, nodeValues(configs)).value();
     }
 
-    /// A stored value as its type writes it, without blanks; null where there is none, or none that
-    /// can be read.
+    /// Returns a stored value in its canonical form, without spaces, or null if it is missing or
+    /// unusable.
     private static @Nullable String read(Scope scope, String name, Map<String, String> stored) {
         String text = stored.get(name);
         Setting<?> setting = text == null ? null : Settings.find(scope, name);
@@ -158,7 +158,7 @@ public final class ClusterConfigRules implements ConfigRules {
     /// Raw values of broker settings, all from one source.
     private record NodeValues(ConfigSource source, Map<String, String> values) {}
 
-    /// The stronger source first.
+    /// Returns the broker values by source, in order of precedence.
     private List<NodeValues> nodeValues(ConfigsImage configs) {
         var config = node.get();
         return List.of(

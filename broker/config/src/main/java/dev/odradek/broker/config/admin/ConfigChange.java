@@ -4,21 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 /// One operation of IncrementalAlterConfigs.
 ///
-/// @param name of the setting
-/// @param operation what to do with it
-/// @param value to set, append or subtract; null only to delete
+/// @param name the setting name
+/// @param operation the operation to apply
+/// @param value the value to set, append or subtract; null only for a delete
 public record ConfigChange(String name, Operation operation, @Nullable String value) {
 
-    /// What to do with a setting, in the order of their numbers.
+    /// The operations, in the order of their protocol codes.
     public enum Operation {
         SET,
         DELETE,
-        /// Add entries to a list.
+        /// Adds entries to a list.
         APPEND,
-        /// Take entries out of a list.
+        /// Removes entries from a list.
         SUBTRACT;
 
-        /// The operation of this number; null when there is none.
+        /// Returns the operation with this code, or null if the code is unknown.
         public static @Nullable Operation of(byte code) {
             return code >= 0 && code < values().length ? values()[code] : null;
         }

@@ -25,24 +25,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Decides on changes to the configuration of topics, brokers, groups and client metrics
+/// Validates changes to the configuration of topics, brokers, groups and client metrics
 /// subscriptions.
 ///
-/// Source: Kafka ConfigAdminManager (what the broker checks), ConfigurationControlManager and
-/// ControllerConfigurationValidator (what the controller checks).
+/// Source: Kafka ConfigAdminManager (broker-side checks), ConfigurationControlManager and
+/// ControllerConfigurationValidator (controller-side checks).
 public final class ConfigChanges {
     private final BrokerConfig broker;
 
-    /// @param broker the configuration of the node that decides
+    /// @param broker the configuration of the validating node
     public ConfigChanges(BrokerConfig broker) {
         this.broker = broker;
     }
 
-    /// IncrementalAlterConfigs on one resource.
+    /// Evaluates IncrementalAlterConfigs for one resource.
     ///
     /// @param scope TOPIC, BROKER, GROUP or CLIENT_METRICS
-    /// @param resource name of the resource; empty for the cluster default of brokers
-    /// @param existing raw values that the resource has
+    /// @param resource the resource name; empty for the cluster default of brokers
+    /// @param existing the current raw values of the resource
     public ChangeOutcome incremental(
             Scope scope,
             String resource,
@@ -77,9 +77,9 @@ public final class ConfigChanges {
         return outcome(scope, resource, existing, wanted, written);
     }
 
-    /// AlterConfigs on one resource: what is not wanted any more is removed.
+    /// Evaluates AlterConfigs for one resource. Settings missing from `wanted` are removed.
     ///
-    /// @param wanted raw values that the resource shall have from now on
+    /// @param wanted the new raw values of the resource
     public ChangeOutcome replace(
             Scope scope,
             String resource,
@@ -101,13 +101,13 @@ public final class ConfigChanges {
         return outcome(scope, resource, existing, wanted, written);
     }
 
-    /// Checks the configuration that a resource is to have, as CreateTopics does too. What it has
-    /// already is not judged: another release may have stored it, and it must not stand in the way
-    /// of every other change.
+    /// Validates the proposed configuration of a resource, also for CreateTopics. Unchanged values
+    /// are not validated: another release may have stored them, and they must not block other
+    /// changes.
     ///
-    /// @param wanted raw values of the resource
-    /// @param existing raw values that it has so far; empty for a new one
-    /// @return null when it is valid
+    /// @param wanted the proposed raw values
+    /// @param existing the current raw values; empty for a new resource
+    /// @return null if the configuration is valid
     public @Nullable Refused validate(
             Scope scope,
             String resource,
@@ -131,10 +131,10 @@ public final class ConfigChanges {
         };
     }
 
-    /// Checks a change for all brokers, or for another one, as far as it is right or wrong for each
-    /// of them: whether its settings may be changed so, and their values.
+    /// Validates a change for all brokers or for another broker, using only the checks that do not
+    /// depend on a broker's file: whether each setting can be updated at this level, and its value.
     ///
-    /// @return null when it is valid
+    /// @return null if the change is valid
     static @Nullable Refused validateForAnyBroker(
             Map<String, String> wanted, Map<String, String> existing, boolean forOneBroker) {
         Map<String, String> changed = new TreeMap<>(wanted);
@@ -225,7 +225,7 @@ public final class ConfigChanges {
         };
     }
 
-    /// A list as it is, or by default is.
+    /// Returns the current value of a list setting, or its default if it is not set.
     private static @Nullable String list(Scope scope, @Nullable String before, String name) {
         Setting<?> setting = before == null ? Settings.find(scope, name) : null;
         Object byDefault = setting == null ? null : setting.defaultValue();
@@ -340,7 +340,7 @@ public final class ConfigChanges {
                         });
     }
 
-    /// What is used of the stored values, with a change made to it.
+    /// Returns the usable stored values with a change applied.
     private static Map<String, String> changed(
             Map<String, String> used, Map<String, String> wanted, Map<String, String> changed) {
         Map<String, String> result = new TreeMap<>(used);

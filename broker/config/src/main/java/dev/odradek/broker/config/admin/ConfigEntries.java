@@ -17,17 +17,17 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What DescribeConfigs answers for each kind of resource, sorted by name.
+/// Builds the DescribeConfigs entries for each resource type, sorted by name.
 ///
-/// The sources and synonyms are Kafka's, its oddities included: a topic's `retention.ms` that comes
-/// from `log.retention.hours` in the file is said to come from nowhere, since the list of synonyms
-/// starts at the name that is asked for. Source: Kafka ConfigHelper.
+/// Sources and synonyms match Kafka's, including its quirks: if a topic's `retention.ms` comes from
+/// `log.retention.hours` in the file, that source is not reported, because the synonym list starts
+/// at the requested name. Source: Kafka ConfigHelper.
 public final class ConfigEntries {
     private static final byte UNKNOWN_TYPE = 0;
 
     private ConfigEntries() {}
 
-    /// The settings of this broker, all of them, and whatever else is in its file.
+    /// Returns all settings of this broker, plus any unknown properties in its file.
     public static List<ConfigEntry> ofBroker(BrokerConfig config) {
         var names = new TreeSet<>(config.effective().keySet());
         for (Setting<?> setting : Settings.of(Scope.BROKER).values()) {
@@ -40,7 +40,7 @@ public final class ConfigEntries {
                 .toList();
     }
 
-    /// What is set at run time for all brokers.
+    /// Returns the dynamic cluster defaults.
     public static List<ConfigEntry> ofClusterDefault(BrokerConfig config) {
         return new TreeSet<>(config.clusterDefaults().keySet())
                 .stream()
@@ -50,17 +50,17 @@ public final class ConfigEntries {
                         .toList();
     }
 
-    /// The settings of a topic.
+    /// Returns the settings of a topic.
     ///
-    /// @param overrides the raw values that the topic has of its own
+    /// @param overrides the topic's raw overrides
     public static List<ConfigEntry> ofTopic(BrokerConfig broker, Map<String, String> overrides) {
         TopicConfig topic = TopicConfig.of(broker, overrides);
         return entries(Scope.TOPIC, ConfigSource.TOPIC, overrides, broker, topic::get);
     }
 
-    /// The settings of a group.
+    /// Returns the settings of a group.
     ///
-    /// @param overrides the raw values that the group has of its own
+    /// @param overrides the group's raw overrides
     public static List<ConfigEntry> ofGroup(BrokerConfig broker, Map<String, String> overrides) {
         return entries(
                 Scope.GROUP,
@@ -77,9 +77,9 @@ public final class ConfigEntries {
                 });
     }
 
-    /// The settings of a subscription to client metrics.
+    /// Returns the settings of a client metrics subscription.
     ///
-    /// @param overrides the raw values that it has of its own
+    /// @param overrides the subscription's raw values
     public static List<ConfigEntry> ofClientMetrics(
             BrokerConfig broker, Map<String, String> overrides) {
         return entries(
@@ -90,7 +90,7 @@ public final class ConfigEntries {
                 Setting::defaultValue);
     }
 
-    /// What holds for a setting that the resource does not override.
+    /// Supplies the value of a setting that the resource does not override.
     private interface Fallback {
         @Nullable Object valueOf(Setting<?> setting);
     }
@@ -145,7 +145,7 @@ public final class ConfigEntries {
         String stored =
                 config.ownOverrides().getOrDefault(name, config.clusterDefaults().get(name));
         if (stored != null && DynamicVariables.occurIn(stored) && !isScalar(name)) {
-            // Text from a config provider may be a secret, whatever the setting.
+            // Text from a config provider may be a secret, regardless of the setting.
             return stored;
         }
         Setting<?> setting = Settings.find(Scope.BROKER, name);
@@ -192,7 +192,7 @@ public final class ConfigEntries {
                 setting == null ? null : setting.doc());
     }
 
-    /// The values under these names, the stronger source first, from the first that has the name
+    /// Returns the values of `names` in order of precedence, starting at the first entry for `name`
     /// itself.
     private static List<ConfigValue> synonyms(
             BrokerConfig config, String name, List<String> names, boolean sensitive) {

@@ -3,16 +3,16 @@ package dev.odradek.broker.config.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One line of an answer to DescribeConfigs.
+/// One entry of a DescribeConfigs response.
 ///
-/// @param name of the setting
-/// @param value its text; null where it has none, and where it is sensitive
-/// @param source of the value
-/// @param readOnly whether it cannot be changed at run time
-/// @param sensitive whether it is a secret, or of a type nobody knows
-/// @param synonyms all values that could hold, the one that does first
-/// @param typeCode the number of its type, 0 where it is unknown
-/// @param doc a line of documentation; null where the setting is unknown
+/// @param name the setting name
+/// @param value the value as text; null if it is unset or sensitive
+/// @param source the source of the value
+/// @param readOnly whether the setting cannot be updated dynamically
+/// @param sensitive whether the setting is a secret or has an unknown type
+/// @param synonyms all candidate values in order of precedence
+/// @param typeCode the protocol code of the type, 0 if unknown
+/// @param doc the description; null if the setting is unknown
 public record ConfigEntry(
         String name,
         @Nullable String value,
@@ -27,16 +27,16 @@ public record ConfigEntry(
         synonyms = List.copyOf(synonyms);
     }
 
-    /// The level of a logger, which has neither a type nor documentation.
+    /// Returns the entry for a logger's level, which has no type and no description.
     public static ConfigEntry ofLogger(String name, String level) {
         return new ConfigEntry(
                 name, level, ConfigSource.BROKER_LOGGER, false, false, List.of(), (byte) 0, "");
     }
 
-    /// A value that could hold.
+    /// A candidate value of a setting.
     ///
-    /// @param name under which it is set
-    /// @param value its text as it was set; null where it is sensitive
-    /// @param source where it is set
+    /// @param name the name under which the value is set
+    /// @param value the text as it was set; null if it is sensitive
+    /// @param source the source of the value
     public record ConfigValue(String name, @Nullable String value, ConfigSource source) {}
 }

@@ -1,11 +1,11 @@
 package dev.odradek.broker.config.admin;
 
-/// Where a value comes from, with the numbers of DescribeConfigs.
+/// The source of a value, with its DescribeConfigs code.
 public enum ConfigSource {
     TOPIC(1),
-    /// Set at run time for this broker.
+    /// A dynamic setting of this broker.
     DYNAMIC_BROKER(2),
-    /// Set at run time for all brokers.
+    /// A dynamic default for all brokers.
     DYNAMIC_DEFAULT_BROKER(3),
     /// From the properties file.
     STATIC_BROKER(4),
@@ -20,7 +20,7 @@ public enum ConfigSource {
         this.code = (byte) code;
     }
 
-    /// The number in DescribeConfigs.
+    /// The code used in DescribeConfigs.
     public byte code() {
         return code;
     }

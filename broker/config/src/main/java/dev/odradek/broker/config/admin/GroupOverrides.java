@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a group may override, and how far. Source: Kafka GroupConfig.validate.
+/// Validates the overrides of a group against the broker's bounds. Source: Kafka
+/// GroupConfig.validate.
 final class GroupOverrides {
-    /// A setting of a group and the broker settings between which it has to be.
+    /// A group setting and the broker settings that define its minimum and maximum.
     private record Bounded(
             Setting<Integer> value,
             @Nullable Setting<Integer> least,
@@ -95,10 +96,10 @@ final class GroupOverrides {
 
     private GroupOverrides() {}
 
-    /// @param wanted all values that the group is to have
-    /// @param changed those of them that it does not have yet
-    /// @param existing all that it has
-    /// @return null when the group may have them
+    /// @param wanted all proposed values of the group
+    /// @param changed the new or changed values among them
+    /// @param existing the current values
+    /// @return null if the values are valid
     static @Nullable Refused check(
             BrokerConfig broker,
             Map<String, String> wanted,
@@ -117,7 +118,7 @@ final class GroupOverrides {
         }
         List<String> before = conflicts(broker, existing);
         for (String line : conflicts(broker, wanted)) {
-            // Each names the settings that it is about.
+            // Each message names the settings that it concerns.
             if (!before.contains(line) || changed.keySet().stream().anyMatch(line::contains)) {
                 return Refused.invalidConfig(line);
             }
@@ -125,7 +126,7 @@ final class GroupOverrides {
         return null;
     }
 
-    /// A line for people about each rule between the values of a group that is broken.
+    /// Returns a one-line message for each constraint that the group's values violate.
     private static List<String> conflicts(BrokerConfig broker, Map<String, String> values) {
         List<String> lines = new ArrayList<>();
         for (Bounded bounded : BOUNDED) {
@@ -154,7 +155,7 @@ final class GroupOverrides {
         return lines;
     }
 
-    /// The value a group has: its own, else the broker's.
+    /// Returns the group's override, or else the broker's value.
     static int value(BrokerConfig broker, Map<String, String> overrides, Setting<Integer> setting) {
         String text = overrides.get(setting.name());
         if (text != null && StoredValue.of(setting, text).value() instanceof Integer own) {

@@ -20,17 +20,18 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// Fills in `${provider:path:key}` and `${provider:key}`. What no provider knows stays as it is.
+/// Resolves `${provider:path:key}` and `${provider:key}` variables. A variable that no provider
+/// resolves is left unchanged.
 ///
-/// The three providers that Kafka brings are built in, under their class names; others are the
-/// user's. Source: Kafka ConfigTransformer, AbstractConfig, EnvVarConfigProvider,
+/// Kafka's three standard providers are built in under their Kafka class names; any other class is
+/// a plug-in. Source: Kafka ConfigTransformer, AbstractConfig, EnvVarConfigProvider,
 /// FileConfigProvider, DirectoryConfigProvider.
 public final class ConfigProviders {
     private static final String PREFIX = "config.providers.";
     private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*?):(([^}]*?):)?([^}]*?)}");
 
-    /// With it the command line says which classes a properties file may name.
+    /// The system property that restricts which provider classes a properties file may name.
     private static final String ALLOWED_PROPERTY = "org.apache.kafka.automatic.config.providers";
 
     private record Environment(Map<String, String> variables, Pattern allowed)
@@ -39,10 +40,7 @@ public final class ConfigProviders {
         public Map<String, String> get(String path, Set<String> keys) {
             if (!path.isEmpty()) {
                 throw new InvalidSettingException(
-                        "Environment variables have no path: remove "
-                                + path
-                                + " before "
-                                + String.join(", ", keys));
+                        "Environment variables do not take a path: remove " + path + " before " + String.join(", ", keys));
             }
             Map<String, String> found = new HashMap<>(variables);
             found.keySet().removeIf(key -> !allowed.matcher(key).matches());
@@ -68,7 +66,7 @@ public final class ConfigProviders {
             Map<String, String> found = new HashMap<>();
             for (String key : keys) {
                 Path file = directory.resolve(key);
-                // Not a path, which could lead out of what is allowed.
+                // The key must be a plain file name. A path could escape the allowed directories.
                 boolean isName = key.equals(String.valueOf(file.getFileName()));
                 Path target = isName ? within(allowed, file) : null;
                 if (target != null && Files.isRegularFile(target)) {
@@ -79,7 +77,7 @@ public final class ConfigProviders {
         }
     }
 
-    /// Where the value of a variable is looked for.
+    /// The provider and path in which a variable is looked up.
     private record Place(String provider, String path) {
         static Place of(MatchResult variable) {
             String path = variable.group(3);
@@ -89,7 +87,7 @@ public final class ConfigProviders {
 
     private ConfigProviders() {}
 
-    /// @param others makes the providers that are not built in
+    /// @param others creates the providers that are not built in
     public static Map<String, String> fillIn(
             Map<String, String> values,
             Map<String, String> environment,
@@ -115,12 +113,7 @@ public final class ConfigProviders {
         String className = values.get(classSetting);
         if (className == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + classSetting
-                            + ": must be the class of that provider, or remove "
-                            + name
-                            + " from "
-                            + NodeSettings.CONFIG_PROVIDERS);
+                    "Missing configuration " + classSetting + ": set it to the class of the provider, or remove " + name + " from " + NodeSettings.CONFIG_PROVIDERS);
         }
         String allowed = System.getProperty(ALLOWED_PROPERTY);
         if (allowed != null
@@ -191,7 +184,8 @@ public final class ConfigProviders {
         return filled;
     }
 
-    /// What is asked of each place, all at once: a provider may go far for an answer.
+    /// Groups the keys by provider and path so that each group is fetched in one call, which may be
+    /// remote and slow.
     private static Map<Place, Set<String>> keys(Map<String, String> values) {
         Map<Place, Set<String>> keys = new HashMap<>();
         for (String value : values.values()) {

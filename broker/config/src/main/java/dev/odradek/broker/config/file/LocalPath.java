@@ -4,28 +4,19 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/// Paths as people write them in settings and on the command line.
+/// Parses file paths from settings and the command line.
 public final class LocalPath {
     private LocalPath() {}
 
-    /// @param what it is of, such as `configuration log.dirs`
-    /// @throws InvalidSettingException when no file can have that name here, with one line
+    /// @param what the origin of the path for the error message, such as `configuration log.dirs`
+    /// @throws InvalidSettingException if the text is not a valid path on this system
     public static Path of(String text, String what) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
             boolean hasNul = text.indexOf('\0') >= 0;
             throw new InvalidSettingException(
-                    "Invalid value "
-                            + text
-                            + " for "
-                            + what
-                            + (hasNul
-                                    ? ": a path has no NUL character"
-                                    : ": the locale of this process has no such characters ("
-                                            + System.getProperty("sun.jnu.encoding")
-                                            + "); start it in one with UTF-8, such as"
-                                            + " LC_ALL=C.UTF-8"));
+                    "Invalid value " + text + " for " + what + (hasNul ? ": a path must not contain a NUL character" : ": the locale of this process cannot encode these characters (" + System.getProperty("sun.jnu.encoding") + "); use a UTF-8 locale, such as LC_ALL=C.UTF-8"));
         }
     }
 }

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The properties of a node that someone starts without any, to try things out: one voter on this
-/// machine alone.
+/// The properties of a node that is started without a properties file, for evaluation: a single
+/// voter that listens on this machine only.
 public final class QuickStart {
-    /// Where clients connect.
+    /// The address for clients.
     public static final String ADDRESS = "127.0.0.1:9092";
 
     private QuickStart() {}
 
-    /// @param directory where the node keeps everything
-    /// @param overrides `key=value` each, stronger than what is here
+    /// @param directory the data directory of the node
+    /// @param overrides `key=value` entries that take precedence over the built-in properties
     /// @return raw values by name
-    /// @throws InvalidSettingException when the directory has a name that `log.dirs` cannot say,
-    ///   unless an override names another, with one line
+    /// @throws InvalidSettingException if the directory cannot be expressed in `log.dirs` and no
+    ///   override replaces it
     public static Map<String, String> properties(Path directory, List<String> overrides) {
         Map<String, String> values = new TreeMap<>();
         values.put("process.roles", "broker,controller");
@@ -33,15 +33,12 @@ public final class QuickStart {
         values.put("transaction.state.log.min.isr", "1");
         values.put("share.coordinator.state.topic.replication.factor", "1");
         values.put("share.coordinator.state.topic.min.isr", "1");
-        // Whoever tries things out waits for one consumer, not for a fleet of them.
+        // A trial typically runs one consumer, so there are no other members to wait for.
         values.put("group.initial.rebalance.delay.ms", "0");
         ServerProperties.override(values, overrides);
         if (logDirs.contains(",") && logDirs.equals(values.get("log.dirs"))) {
             throw new InvalidSettingException(
-                    "Data cannot be kept in "
-                            + logDirs
-                            + ", for a comma separates directories in log.dirs: move Odradek to a folder"
-                            + " without one, or name another directory with --override log.dirs=<path>");
+                    "Cannot store data in " + logDirs + " because log.dirs treats a comma as a separator: move Odradek to" + " a directory without a comma, or choose another directory with" + " --override log.dirs=<path>");
         }
         return values;
     }

@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/// Reads the properties of a node: its file in the syntax of `java.util.Properties` (ISO 8859-1),
-/// then what the command line overrides, then what config providers fill in. A file in UTF-16, as
-/// PowerShell writes it, and one with a byte-order mark are read too.
+/// Reads the properties of a node: first its file, in `java.util.Properties` syntax (ISO 8859-1),
+/// then the command-line overrides, then the values from config providers. Files in UTF-16, as
+/// PowerShell writes them, and files with a byte order mark are also accepted.
 public final class ServerProperties {
     private ServerProperties() {}
 
     /// @param file the properties file
-    /// @param overrides `key=value` each, as given behind `--override`; a key alone stands for an
-    ///   empty value
-    /// @param environment variables of the process, for the provider that reads them
-    /// @param others makes the providers that are not built in
+    /// @param overrides the `key=value` arguments of `--override`; a key without `=` sets an empty
+    ///   value
+    /// @param environment the environment variables of the process, for the environment variable
+    ///   provider
+    /// @param others creates the providers that are not built in
     /// @return raw values by name, sorted
-    /// @throws InvalidSettingException when the file cannot be read or a provider not be asked,
-    ///   with one line
+    /// @throws InvalidSettingException if the file cannot be read or a provider fails
     public static Map<String, String> read(
             Path file,
             List<String> overrides,
@@ -40,7 +40,7 @@ public final class ServerProperties {
         return ConfigProviders.fillIn(values, environment, others);
     }
 
-    /// Puts `key=value` texts over what is there; a key alone stands for an empty value.
+    /// Applies `key=value` overrides; a key without `=` sets an empty value.
     static void override(Map<String, String> values, List<String> overrides) {
         for (String override : overrides) {
             int equals = override.indexOf('=');
@@ -49,17 +49,16 @@ public final class ServerProperties {
         }
     }
 
-    /// The entries of one properties file.
+    /// Loads a properties file.
     ///
-    /// @throws InvalidSettingException when it cannot be read, with one line
+    /// @throws InvalidSettingException if the file cannot be read
     public static Map<String, String> load(Path file) {
         return load(file, StandardCharsets.ISO_8859_1);
     }
 
-    /// The entries of a file that a config provider reads, which is in UTF-8. One that cannot be is
-    /// taken for ISO 8859-1.
+    /// Loads a file for a config provider as UTF-8, or as ISO 8859-1 if it is not valid UTF-8.
     ///
-    /// @throws InvalidSettingException when it cannot be read, with one line
+    /// @throws InvalidSettingException if the file cannot be read
     static Map<String, String> loadProvided(Path file) {
         return load(file, StandardCharsets.UTF_8);
     }
@@ -69,7 +68,7 @@ public final class ServerProperties {
         try {
             properties.load(new StringReader(text(Files.readAllBytes(file), charset)));
         } catch (NoSuchFileException _) {
-            throw new InvalidSettingException("Cannot read " + file + ": there is no such file");
+            throw new InvalidSettingException("Cannot read " + file + ": no such file");
         } catch (AccessDeniedException _) {
             throw new InvalidSettingException("Cannot read " + file + ": permission denied");
         } catch (IOException | IllegalArgumentException e) {
@@ -82,9 +81,9 @@ public final class ServerProperties {
         return values;
     }
 
-    /// Tells UTF-16 by its mark, or by the zero in each of its ASCII characters. In a node's file
-    /// every byte stays a character, behind the mark of UTF-8 too: a log directory that has been
-    /// named so far must not get another name.
+    /// Decodes a file. UTF-16 is detected by its byte order mark, or by the zero byte in an ASCII
+    /// character. In a node's file each byte remains one character, even after a UTF-8 byte order
+    /// mark, so that the name of an existing log directory does not change.
     private static String text(byte[] bytes, Charset charset) {
         int first = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[0]);
         int second = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[1]);
@@ -99,7 +98,7 @@ public final class ServerProperties {
             return withoutMark(
                     charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString(), mark);
         } catch (CharacterCodingException _) {
-            return text(bytes, StandardCharsets.ISO_8859_1); // in which nothing is malformed
+            return text(bytes, StandardCharsets.ISO_8859_1); // every byte sequence is valid ISO 8859-1
         }
     }
 

@@ -3,21 +3,21 @@ package dev.odradek.broker.config.file;
 import java.util.Map;
 import java.util.Set;
 
-/// Knows the values behind variables like `${provider:path:key}`. Source: Kafka ConfigProvider.
+/// Supplies the values of variables such as `${provider:path:key}`. Source: Kafka ConfigProvider.
 public interface ValueSource extends AutoCloseable {
-    /// @param path empty where the variable has none
-    /// @return the values of those keys that it knows
-    /// @throws InvalidSettingException when it cannot be asked, with one line
+    /// @param path empty if the variable has no path
+    /// @return the values of the keys that the provider knows
+    /// @throws InvalidSettingException if the provider fails
     Map<String, String> get(String path, Set<String> keys);
 
     @Override
     default void close() {}
 
-    /// Makes sources of classes that are not built in.
+    /// Creates the providers that are not built in.
     interface Factory {
-        /// @param setting that names the class
-        /// @param parameters what the properties give to that provider, by name
-        /// @throws InvalidSettingException when there can be no such source, with one line
+        /// @param setting the setting that names the class
+        /// @param parameters the provider's parameters from the properties, by name
+        /// @throws InvalidSettingException if the provider cannot be created
         ValueSource open(String setting, String className, Map<String, String> parameters);
     }
 }

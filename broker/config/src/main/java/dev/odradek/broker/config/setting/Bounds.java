@@ -7,22 +7,22 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which values of its type a setting admits. Source: the validators in Kafka's ConfigDef and
-/// beside the definitions.
+/// Restricts the valid values of a setting within its type. Source: the validators in Kafka's
+/// ConfigDef and next to the setting definitions.
 public sealed interface Bounds {
-    /// Whether a value of the setting's type, never null, is admitted.
+    /// Returns whether a non-null value of the setting's type is valid.
     boolean admit(Object value);
 
-    /// The rule for people, to follow the noun of the type; empty when everything is admitted.
+    /// Describes the rule as a phrase that follows the type's description; empty if every value is
+    /// valid.
     String rule();
 
-    /// The value with what does not count taken out of it: in some lists, an entry that comes
-    /// again.
+    /// Returns the normalized value. Some lists drop duplicate entries.
     default Object tidied(Object value) {
         return value;
     }
 
-    /// The admitted value that is nearest to one that is not; null where none is near.
+    /// Returns the valid value nearest to an invalid one, or null if there is no such value.
     default @Nullable Object nearest(Object value) {
         return null;
     }
@@ -74,7 +74,8 @@ public sealed interface Bounds {
         }
     }
 
-    /// Levels of gzip: the range, or the sign for the library's default.
+    /// A range plus one special value, such as the gzip levels and the marker for the library's
+    /// default.
     record BetweenOr(int least, int most, int otherwise) implements Bounds {
         @Override
         public boolean admit(Object value) {
@@ -114,11 +115,10 @@ public sealed interface Bounds {
         }
     }
 
-    /// A list of different entries, none of them empty. One that comes again is dropped. Source:
-    /// Kafka ConfigDef.parseValue.
+    /// A list of non-empty entries. Duplicates are dropped. Source: Kafka ConfigDef.parseValue.
     ///
-    /// @param words the entries that are allowed; empty allows all
-    /// @param emptyAllowed whether the list may have no entry at all
+    /// @param words the allowed entries; empty allows all
+    /// @param emptyAllowed whether the list may be empty
     record Distinct(List<String> words, boolean emptyAllowed) implements Bounds {
         @Override
         public boolean admit(Object value) {
@@ -135,9 +135,7 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return (words.isEmpty() ? "" : "of " + String.join(", ", words) + "; ")
-                    + "no empty entry"
-                    + (emptyAllowed ? "" : "; at least one");
+            return (words.isEmpty() ? "" : "chosen from " + String.join(", ", words) + ", ") + (emptyAllowed ? "with no empty entries" : "with at least one entry and no empty entries");
         }
     }
 
@@ -155,11 +153,12 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return "of partition:broker pairs, or * for all";
+            return "containing partition:broker pairs, or * for all replicas";
         }
     }
 
-    /// Where a share group starts: `earliest`, `latest`, `by_duration:PT1H`.
+    /// The initial position of a share group: `earliest`, `latest` or, for example,
+    /// `by_duration:PT1H`.
     record ShareOffsetReset() implements Bounds {
         private static final String BY_DURATION = "by_duration:";
 
@@ -178,7 +177,7 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return "earliest, latest, or by_duration: with an ISO 8601 duration that is not negative";
+            return "earliest, latest, or by_duration: followed by a non-negative ISO 8601" + " duration";
         }
     }
 
@@ -192,7 +191,7 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return "of id@host:port entries";
+            return "containing id@host:port entries";
         }
     }
 
@@ -206,7 +205,7 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return "of host:port entries";
+            return "containing host:port entries";
         }
     }
 }

@@ -4,16 +4,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A host and a port, not looked up.
+/// An unresolved host and port.
 ///
-/// @param host name or address; IPv6 without brackets
+/// @param host a host name or address; IPv6 without brackets
 /// @param port 0 to 65535
 public record HostPort(String host, int port) {
-    // As Kafka's Utils.getHost: an optional scheme is skipped, brackets around IPv6 are dropped.
+    // As in Kafka's Utils.getHost, an optional scheme is skipped and brackets around an IPv6
+    // address are dropped.
     private static final Pattern SHAPE =
             Pattern.compile("(?:[0-9a-zA-Z\\-%._]*://)?\\[?([0-9a-zA-Z\\-%._:]*)]?:([0-9]+)");
 
-    /// Reads `host:port` or `[ipv6]:port`; empty when the text is neither. Source: Kafka
+    /// Parses `host:port` or `[ipv6]:port`; returns empty for any other text. Source: Kafka
     /// Utils.getHost, Utils.getPort.
     public static Optional<HostPort> parse(String text) {
         Matcher matcher = SHAPE.matcher(text);

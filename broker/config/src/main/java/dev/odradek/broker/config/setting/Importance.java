@@ -1,6 +1,6 @@
 package dev.odradek.broker.config.setting;
 
-/// How much most installations care.
+/// The importance of a setting for a typical installation.
 public enum Importance {
     HIGH,
     MEDIUM,

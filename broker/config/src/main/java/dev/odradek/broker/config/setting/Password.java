@@ -1,8 +1,8 @@
 package dev.odradek.broker.config.setting;
 
-/// A secret that does not show itself: its text form is Kafka's `[hidden]`.
+/// A secret whose string form is `[hidden]`, as in Kafka.
 ///
-/// @param secret the text itself
+/// @param secret the clear text
 public record Password(String secret) {
     public static final String HIDDEN = "[hidden]";
 

@@ -1,16 +1,16 @@
 package dev.odradek.broker.config.setting;
 
-/// What a setting belongs to.
+/// The kind of resource or entity that a setting applies to.
 public enum Scope {
-    /// A node: in its properties file, and partly at run time.
+    /// A node. Set in the properties file; some can also be updated dynamically.
     BROKER,
-    /// A node, at run time only: the byte rates of replication.
+    /// A node, dynamic only: the replication throttle rates.
     BROKER_AT_RUN_TIME,
     TOPIC,
     GROUP,
     CLIENT_METRICS,
-    /// A user, a client id, or both together.
+    /// A user, a client ID, or a combination of both.
     USER_OR_CLIENT,
-    /// An address of clients.
+    /// A client IP address.
     IP
 }

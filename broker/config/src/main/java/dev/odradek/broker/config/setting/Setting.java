@@ -3,9 +3,9 @@ package dev.odradek.broker.config.setting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One row of the table of settings.
+/// The definition of one setting.
 ///
-/// @param <T> the type of its values, see [SettingType]; nullable where the default is no value
+/// @param <T> the value type, see [SettingType]; nullable if the setting has no default
 public final class Setting<T extends @Nullable Object> {
     private final Scope scope;
     private final String name;
@@ -39,84 +39,81 @@ public final class Setting<T extends @Nullable Object> {
         this.doc = doc;
     }
 
-    /// What it belongs to; a name is unique within its scope.
+    /// The scope of the setting. Names are unique within a scope.
     public Scope scope() {
         return scope;
     }
 
-    /// Kafka's name of it.
     public String name() {
         return name;
     }
 
-    /// The type of its values.
     public SettingType type() {
         return type;
     }
 
-    /// The value where none is set; null where there is none, also for a required setting.
-    @SuppressWarnings({"unchecked", "NullAway"}) // a draft is made with a default of its T
+    /// The default value; null if the setting has no default or is required.
+    @SuppressWarnings({"unchecked", "NullAway"}) // a draft is created with a default of type T
     public T defaultValue() {
         return (T) defaultValue;
     }
 
-    /// Whether a properties file without it is refused.
+    /// Whether the properties file must contain the setting.
     public boolean isRequired() {
         return required;
     }
 
-    /// What its number counts.
+    /// The unit of a numeric value.
     public Unit unit() {
         return unit;
     }
 
-    /// Where it may be changed at run time.
+    /// The level at which the setting can be updated dynamically.
     public UpdateMode mode() {
         return mode;
     }
 
-    /// How much most installations care.
     public Importance importance() {
         return importance;
     }
 
-    /// What this broker does about it.
+    /// The extent to which this broker implements the setting.
     public Standing standing() {
         return standing;
     }
 
-    /// Whether it is for tests and developers, and hidden from DescribeConfigs until it is set.
+    /// Whether the setting is for tests and developers, and is hidden from DescribeConfigs unless
+    /// it is set.
     public boolean isInternal() {
         return internal;
     }
 
-    /// Whether its value is a secret that no answer and no message may show.
+    /// Whether the value is a secret that must not appear in responses or messages.
     public boolean isSensitive() {
         return type == SettingType.PASSWORD;
     }
 
-    /// The broker settings that stand in for it, the first that is set wins; empty for broker
+    /// The broker settings that supply the default, in order of precedence; empty for broker
     /// settings.
     public List<Synonym> synonyms() {
         return synonyms;
     }
 
-    /// One line of documentation.
+    /// The description for DescribeConfigs and the settings reference.
     public String doc() {
         return doc;
     }
 
-    /// What values it takes, for people: `a 32-bit integer, at least 1`.
+    /// Describes the valid values, such as `a 32-bit integer, at least 1`.
     public String allowed() {
         String rule = bounds.rule();
         return rule.isEmpty() ? type.noun() : type.noun() + ", " + rule;
     }
 
-    /// Reads and checks a value.
+    /// Parses and validates a value.
     ///
-    /// @throws InvalidSettingException when it is of another type or out of bounds, with one line
-    ///   for people
-    @SuppressWarnings("unchecked") // SettingType gives the class of T
+    /// @throws InvalidSettingException if the value has the wrong type or is out of bounds
+    @SuppressWarnings("unchecked") // SettingType parses to a value of type T
     public T parse(String text) {
         Object value = admitted(text);
         if (value == null) {
@@ -125,27 +122,27 @@ public final class Setting<T extends @Nullable Object> {
         return (T) value;
     }
 
-    /// The value that a text stands for; null when it is of another type or out of bounds.
+    /// Parses a value; returns null if it has the wrong type or is out of bounds.
     public @Nullable Object admitted(String text) {
         Object value = type.parse(text);
         Object tidied = value == null ? null : bounds.tidied(value);
         return tidied == null || !bounds.admit(tidied) ? null : tidied;
     }
 
-    /// The value that a stored text counts as when it is none of this setting: the nearest number
-    /// within the bounds, else what keeps all records; null where nothing is near.
+    /// Returns the value to use for an invalid stored text: the nearest number within the bounds,
+    /// or else a value that deletes no records, or else null.
     public @Nullable Object standIn(String text) {
         Object outside = type.parse(text);
         Object nearest = outside == null ? null : bounds.nearest(outside);
         return nearest == null ? whenUnreadable : type.parse(nearest.toString());
     }
 
-    /// Whether a value of the right type is within the bounds.
+    /// Returns whether a value of the right type is within the bounds.
     boolean admits(Object value) {
         return bounds.admit(value);
     }
 
-    /// The line for people about a text that is no value of this setting.
+    /// Returns the error message for an invalid value.
     public String refusal(String text) {
         String shown = isSensitive() ? Password.HIDDEN : text;
         return "Invalid value " + shown + " for configuration " + name + ": must be " + allowed();

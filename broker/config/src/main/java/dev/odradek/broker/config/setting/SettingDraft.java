@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A setting while its row is being written down; [#doc] ends the row and enters it into its table.
+/// The builder of a setting. [#doc] completes the setting and adds it to its table.
 public final class SettingDraft<T extends @Nullable Object> {
     final SettingTable table;
     final Scope scope;
@@ -52,12 +52,13 @@ public final class SettingDraft<T extends @Nullable Object> {
         return within(new Bounds.OneOf(List.of(words), false));
     }
 
-    /// A list without duplicates or empty entries, of these words where any are given.
+    /// Requires a list without empty entries, restricted to `words` if any are given. Duplicates
+    /// are dropped.
     public SettingDraft<T> distinct(String... words) {
         return within(new Bounds.Distinct(List.of(words), true));
     }
 
-    /// The same, and with at least one entry.
+    /// Like [#distinct], and also requires at least one entry.
     public SettingDraft<T> distinctNonEmpty(String... words) {
         return within(new Bounds.Distinct(List.of(words), false));
     }
@@ -131,8 +132,8 @@ public final class SettingDraft<T extends @Nullable Object> {
         return this;
     }
 
-    /// What a stored text counts as that cannot be read, where any other value could delete
-    /// records.
+    /// Sets the fallback for a stored text that cannot be parsed, for settings where any other
+    /// value could delete records.
     public SettingDraft<T> whenUnreadable(Object value) {
         whenUnreadable = value;
         return this;
@@ -153,7 +154,7 @@ public final class SettingDraft<T extends @Nullable Object> {
         return this;
     }
 
-    /// Ends the row.
+    /// Sets the description, and completes the setting.
     public Setting<T> doc(String line) {
         var setting = new Setting<>(this, line);
         table.enter(setting);

@@ -6,9 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of one concern, in the order in which they are written down.
+/// The settings of one subject, in declaration order.
 ///
-/// Filled while its class is initialised, which the JVM does once and before anyone reads it.
+/// A table is filled during the initialization of its class, which the JVM runs once and before any
+/// thread reads the table.
 public final class SettingTable {
     private final Scope scope;
     private final List<Setting<?>> rows = new ArrayList<>();

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The types of settings, with the numbers that DescribeConfigs gives them.
+/// The types of settings, with their DescribeConfigs codes.
 ///
 /// Values are held as: BOOLEAN `Boolean`, STRING and CLASS `String`, INT `Integer`, SHORT `Short`,
 /// LONG `Long`, DOUBLE `Double`, LIST an unmodifiable `List<String>`, PASSWORD [Password]. Source:
 /// Kafka ConfigDef.parseType, ConfigDef.convertToString, DescribeConfigsResponse.ConfigType. A
-/// CLASS is its name: nothing is loaded.
+/// CLASS value is only a name; the class is not loaded.
 public enum SettingType {
     BOOLEAN(1, "true or false"),
     STRING(2, "text"),
@@ -31,17 +31,17 @@ public enum SettingType {
         this.noun = noun;
     }
 
-    /// The number of this type in DescribeConfigs.
+    /// The code of this type in DescribeConfigs.
     public byte code() {
         return code;
     }
 
-    /// What a value of this type is called in a message to people.
+    /// The description of this type in error messages.
     public String noun() {
         return noun;
     }
 
-    /// Whether its values are numbers or booleans.
+    /// Whether values are numbers or booleans.
     public boolean isScalar() {
         return switch (this) {
             case BOOLEAN, INT, SHORT, LONG, DOUBLE -> true;
@@ -49,9 +49,9 @@ public enum SettingType {
         };
     }
 
-    /// Reads a value; blanks around it do not count.
+    /// Parses a value, ignoring surrounding whitespace.
     ///
-    /// @return null when the text is no value of this type
+    /// @return null if the text is not a value of this type
     public @Nullable Object parse(String text) {
         String trimmed = text.trim();
         try {
@@ -70,20 +70,20 @@ public enum SettingType {
         }
     }
 
-    /// The text of a value as DescribeConfigs shows it; a password is hidden.
+    /// Formats a value as DescribeConfigs shows it; a password is hidden.
     public static String render(Object value) {
         return value instanceof List<?> list
                 ? String.join(",", list.stream().map(Object::toString).toList())
                 : value.toString();
     }
 
-    /// Splits at commas, dropping blanks around them; an empty text is an empty list, `a,` has an
-    /// empty second entry.
+    /// Splits at commas and drops the whitespace around them. An empty text is an empty list, and
+    /// `a,` has an empty second entry.
     public static List<String> parseList(String trimmed) {
         return trimmed.isEmpty() ? List.of() : List.of(COMMA.split(trimmed, -1));
     }
 
-    /// Splits the pairs of a map at commas; one behind the last pair does not count. Source: Kafka
+    /// Splits the pairs of a map at commas, ignoring a trailing comma. Source: Kafka
     /// Csv.parseCsvMap.
     public static List<String> parsePairs(String trimmed) {
         return trimmed.isEmpty() ? List.of() : List.of(COMMA.split(trimmed));

@@ -1,23 +1,25 @@
 package dev.odradek.broker.config.setting;
 
-/// What this broker does about a setting. That the code does as its row says is tested.
+/// The extent to which this broker implements a setting. A test checks that the code matches each
+/// declared level.
 public enum Standing {
-    /// It does what the setting says.
+    /// The setting is fully implemented.
     ACTED_ON,
-    /// It does what the properties file says when the node starts. It may be changed at run time,
-    /// and the node says once that this does nothing.
+    /// The setting is read from the properties file at startup. A dynamic update is accepted, and
+    /// the node warns once that it has no effect.
     ACTED_ON_AT_START,
-    /// A controller does what the setting says. A broker has no use for it, and says so once when
-    /// it starts.
+    /// The setting applies to controllers. A broker-only node ignores it and warns once at startup.
     ACTED_ON_BY_CONTROLLERS,
-    /// It knows the setting and does nothing about it yet; a start that sets it says so once.
+    /// The setting is recognized but not implemented yet. If it is set, the node warns once at
+    /// startup.
     NOT_YET,
-    /// The setting protects data or access and is not built yet; a start that sets it is refused.
+    /// The setting is not implemented, and ignoring it would endanger data or access control. If it
+    /// is set, the node refuses to start.
     PROTECTS,
-    /// Listeners that speak SASL do what the properties file says for each or for all of them when
-    /// the node starts; others have no use for it.
+    /// The setting applies to SASL listeners only, per listener or for all of them, and is read
+    /// from the properties file at startup.
     FOR_SASL_LISTENERS,
-    /// Listeners that speak TLS do what it says; others have no use for it. A change at run time
-    /// applies to new connections, except for the engine factory.
+    /// The setting applies to TLS listeners only. A dynamic update applies to new connections,
+    /// except for the engine factory.
     FOR_TLS_LISTENERS
 }

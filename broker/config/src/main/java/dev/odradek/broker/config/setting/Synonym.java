@@ -1,7 +1,7 @@
 package dev.odradek.broker.config.setting;
 
-/// The broker setting that a topic or a group takes when it has no value of its own.
+/// A broker setting that supplies the default of a topic or group setting.
 ///
-/// @param name the broker setting
-/// @param factor by which its value is multiplied to fit, as for hours to milliseconds
+/// @param name the name of the broker setting
+/// @param factor the multiplier that converts its unit, such as hours to milliseconds
 public record Synonym(String name, long factor) {}

@@ -1,6 +1,6 @@
 package dev.odradek.broker.config.setting;
 
-/// What a number counts.
+/// The unit of a numeric setting.
 public enum Unit {
     NONE(""),
     BYTES("bytes"),
@@ -16,7 +16,7 @@ public enum Unit {
         this.symbol = symbol;
     }
 
-    /// How the unit is written behind a number; empty for a mere count.
+    /// The text that follows a number; empty for a plain count.
     public String symbol() {
         return symbol;
     }

@@ -1,13 +1,12 @@
 package dev.odradek.broker.config.setting;
 
-/// Where a setting may be changed while the node runs, by Kafka's words.
+/// The level at which a setting can be updated dynamically, in Kafka's terms.
 public enum UpdateMode {
     READ_ONLY("read-only"),
     PER_BROKER("per-broker"),
-    /// For one broker, or for all as a cluster default.
+    /// Per broker, or for all brokers as a cluster default.
     CLUSTER_WIDE("cluster-wide"),
-    /// On the thing itself that the setting belongs to: a topic, a group, a subscription, a quota
-    /// entity.
+    /// On the resource that the setting belongs to: a topic, group, subscription or quota entity.
     PER_ENTITY("per-entity");
 
     private final String kafkaName;
@@ -16,7 +15,7 @@ public enum UpdateMode {
         this.kafkaName = kafkaName;
     }
 
-    /// The word of Kafka's documentation.
+    /// The name used in Kafka's documentation.
     public String kafkaName() {
         return kafkaName;
     }

@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /// One entry of `controller.quorum.voters`.
 ///
-/// @param id node id of the voter
-/// @param address where its controller listener is; `0.0.0.0` where the node is not to be connected
-///   to
+/// @param id the node ID of the voter
+/// @param address the address of its controller listener; `0.0.0.0` if the node must not be
+///   contacted
 public record Voter(int id, HostPort address) {
 
-    /// Reads `id@host:port`; empty when the text is no such entry. Source: Kafka
+    /// Parses `id@host:port`; returns empty for any other text. Source: Kafka
     /// QuorumConfig.parseVoterConnections.
     public static Optional<Voter> parse(String text) {
         String[] parts = text.split("@", -1);
@@ -27,7 +27,7 @@ public record Voter(int id, HostPort address) {
         }
     }
 
-    /// Reads the entries that are such; where two have the same id, the later one counts.
+    /// Parses the valid entries and skips the others. If two have the same ID, the later one wins.
     public static List<Voter> parseAll(List<String> entries) {
         Map<Integer, Voter> byId = new LinkedHashMap<>();
         for (String entry : entries) {

@@ -1,5 +1,5 @@
-/// What a setting is: its name, type, default, bounds, unit and update mode. `config.table`
-/// declares the settings with these types.
+/// The definition of a setting: its name, type, default, bounds, unit and update mode.
+/// `config.table` declares the settings with these types.
 @NullMarked
 package dev.odradek.broker.config.setting;
 

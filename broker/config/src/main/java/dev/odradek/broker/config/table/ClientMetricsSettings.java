@@ -6,24 +6,24 @@ import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 import java.util.List;
 
-/// What a subscription to client metrics may say.
+/// Settings of a client metrics subscription.
 public final class ClientMetricsSettings {
     static final SettingTable TABLE = new SettingTable(Scope.CLIENT_METRICS);
 
     public static final Setting<Integer> INTERVAL_MS =
             TABLE.intOf("interval.ms", 300_000)
                     .in(Unit.MILLISECONDS)
-                    .doc("How often clients are asked to push.");
+                    .doc("How often matching clients push their metrics.");
 
     public static final Setting<List<String>> MATCH =
             TABLE.listOf("match")
                     .distinct()
-                    .doc("Which clients are meant, as key=pattern pairs; empty means all.");
+                    .doc("Selects the clients that the subscription applies to, as" + " attribute=pattern pairs. An empty list matches all" + " clients.");
 
     public static final Setting<List<String>> METRICS =
             TABLE.listOf("metrics")
                     .distinct()
-                    .doc("Prefixes of the metrics that are wanted; * means all.");
+                    .doc("The name prefixes of the metrics that clients should push, or *" + " for all metrics.");
 
     private ClientMetricsSettings() {}
 }

@@ -8,7 +8,7 @@ import dev.odradek.broker.config.setting.Unit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata quorum: voters, elections, and the log of the cluster's metadata.
+/// Settings for the metadata quorum: voters, elections and the metadata log.
 public final class QuorumSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -16,34 +16,34 @@ public final class QuorumSettings {
             TABLE.requiredList("controller.listener.names")
                     .distinctNonEmpty()
                     .high()
-                    .doc("Listeners that controllers use; a broker takes the first to reach them.");
+                    .doc("The names of the listeners that controllers use. Brokers connect" + " to the controllers through the first one.");
 
     public static final Setting<List<String>> CONTROLLER_QUORUM_VOTERS =
             TABLE.listOf("controller.quorum.voters")
                     .within(new Bounds.Voters())
                     .high()
                     .doc(
-                            "The fixed set of voters, as id@host:port pairs; empty where the set may change.");
+                            "The voters of a static quorum, as id@host:port entries. Leave it" + " empty for a dynamic quorum.");
 
     public static final Setting<List<String>> CONTROLLER_QUORUM_BOOTSTRAP_SERVERS =
             TABLE.listOf("controller.quorum.bootstrap.servers")
                     .within(new Bounds.HostPorts())
                     .high()
-                    .doc("Controllers to ask for the quorum's state, as host:port pairs.");
+                    .doc("The controllers to contact to discover the metadata quorum, as" + " host:port entries.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.election.timeout.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("A candidate without a majority after this long begins anew.");
+                    .doc("How long a candidate waits for a majority of votes before it" + " starts a new election.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_ELECTION_BACKOFF_MAX_MS =
             TABLE.intOf("controller.quorum.election.backoff.max.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("Longest pause before a lost election is tried again.");
+                    .doc("The maximum backoff before a controller retries a lost election.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_FETCH_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.fetch.timeout.ms", 2000)
@@ -51,76 +51,76 @@ public final class QuorumSettings {
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
-                            "A follower without an answer from the leader for this long stands for election.");
+                            "How long a voter may go without a fetch response from the quorum" + " leader before it starts an election.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_APPEND_LINGER_MS =
             TABLE.intOf("controller.quorum.append.linger.ms", 25)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .notYet()
-                    .doc("How long the leader gathers records before it writes them.");
+                    .doc("How long the quorum leader batches metadata records before it" + " writes them.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS =
             TABLE.intOf("controller.quorum.request.timeout.ms", 2000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .doc("How long a node of the quorum waits for an answer.");
+                    .doc("How long a node waits for the response to a request within the" + " metadata quorum.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_RETRY_BACKOFF_MS =
             TABLE.intOf("controller.quorum.retry.backoff.ms", 20)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .doc("Pause before a failed request within the quorum is sent again.");
+                    .doc("The backoff before a failed request within the metadata quorum is" + " retried.");
 
     public static final Setting<Boolean> CONTROLLER_QUORUM_AUTO_JOIN_ENABLE =
             TABLE.booleanOf("controller.quorum.auto.join.enable", false)
                     .low()
-                    .doc("A controller that is no voter asks to become one by itself.");
+                    .doc("Whether a controller that is not a voter automatically asks to be" + " added to the voters.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_FETCH_MAX_BYTES =
             TABLE.intOf("controller.quorum.fetch.max.bytes", 1024 * 1024)
                     .atLeast(1)
                     .in(Unit.BYTES)
                     .low()
-                    .doc("Most bytes that a fetch of the metadata log asks for.");
+                    .doc("The maximum amount of data requested in one fetch of the metadata" + " log.");
 
     public static final Setting<Integer> CONTROLLER_QUORUM_FETCH_SNAPSHOT_MAX_BYTES =
             TABLE.intOf("controller.quorum.fetch.snapshot.max.bytes", 1024 * 1024)
                     .atLeast(1)
                     .in(Unit.BYTES)
                     .low()
-                    .doc("Most bytes that one fetch of a metadata snapshot asks for.");
+                    .doc("The maximum amount of data requested in one fetch of a metadata" + " snapshot.");
 
     public static final Setting<@Nullable String> METADATA_LOG_DIR =
             TABLE.stringOrNull("metadata.log.dir")
                     .high()
-                    .doc("Directory of the metadata log; the first log directory when unset.");
+                    .doc("The directory of the metadata log. If not set, the first log" + " directory is used.");
 
     public static final Setting<Integer> METADATA_LOG_SEGMENT_BYTES =
             TABLE.intOf("metadata.log.segment.bytes", 1024 * 1024 * 1024)
                     .atLeast(8 * 1024 * 1024)
                     .in(Unit.BYTES)
                     .high()
-                    .doc("Size at which a segment of the metadata log is closed.");
+                    .doc("The size at which a segment of the metadata log is rolled.");
 
     public static final Setting<Long> METADATA_LOG_SEGMENT_MS =
             TABLE.longOf("metadata.log.segment.ms", 604_800_000)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("Age at which a segment of the metadata log is closed.");
+                    .doc("The age at which a segment of the metadata log is rolled.");
 
     public static final Setting<Long> METADATA_MAX_RETENTION_BYTES =
             TABLE.longOf("metadata.max.retention.bytes", 100 * 1024 * 1024)
                     .in(Unit.BYTES)
                     .high()
-                    .doc("Size of metadata log and snapshots beyond which old ones go.");
+                    .doc("The combined size of the metadata log and its snapshots above" + " which old segments and snapshots are deleted.");
 
     public static final Setting<Long> METADATA_MAX_RETENTION_MS =
             TABLE.longOf("metadata.max.retention.ms", 604_800_000)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("Age beyond which old metadata segments and snapshots go.");
+                    .doc("The age after which old metadata segments and snapshots are" + " deleted.");
 
     public static final Setting<Integer> METADATA_MAX_IDLE_INTERVAL_MS =
             TABLE.intOf("metadata.max.idle.interval.ms", 500)
@@ -128,14 +128,14 @@ public final class QuorumSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .doc(
-                            "The active controller writes a no-op record after so long a silence; 0 writes none.");
+                            "How long the metadata log may be idle before the active controller" + " writes a no-op record; 0 disables no-op records.");
 
     public static final Setting<Long> METADATA_LOG_MAX_RECORD_BYTES_BETWEEN_SNAPSHOTS =
             TABLE.longOf("metadata.log.max.record.bytes.between.snapshots", 20 * 1024 * 1024)
                     .atLeast(1)
                     .in(Unit.BYTES)
                     .high()
-                    .doc("Bytes of new records after which a snapshot is written.");
+                    .doc("The size of the metadata records written since the last snapshot" + " that triggers a new snapshot.");
 
     public static final Setting<Long> METADATA_LOG_MAX_SNAPSHOT_INTERVAL_MS =
             TABLE.longOf("metadata.log.max.snapshot.interval.ms", 3_600_000)
@@ -143,7 +143,7 @@ public final class QuorumSettings {
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
-                            "Age of the last snapshot after which a new one is written; 0 turns this off.");
+                            "The time since the last metadata snapshot that triggers a new one;" + " 0 disables time-based snapshots.");
 
     public static final Setting<@Nullable Integer> INTERNAL_METADATA_LOG_SEGMENT_BYTES =
             TABLE.intOrNull("internal.metadata.log.segment.bytes")
@@ -151,7 +151,7 @@ public final class QuorumSettings {
                     .low()
                     .internal()
                     .doc(
-                            "Overrides metadata.log.segment.bytes without its lower bound; for tests.");
+                            "Overrides metadata.log.segment.bytes and bypasses its minimum. For" + " tests only.");
 
     public static final Setting<Integer> INTERNAL_METADATA_MAX_BATCH_SIZE_IN_BYTES =
             TABLE.intOf("internal.metadata.max.batch.size.in.bytes", 8 * 1024 * 1024)
@@ -159,7 +159,7 @@ public final class QuorumSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("Largest batch of the metadata log; for tests.");
+                    .doc("The maximum size of a batch in the metadata log. For tests only.");
 
     public static final Setting<Long> INTERNAL_METADATA_DELETE_DELAY_MILLIS =
             TABLE.longOf("internal.metadata.delete.delay.millis", 60_000)
@@ -167,7 +167,7 @@ public final class QuorumSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("How long a deleted metadata segment stays on disk; for tests.");
+                    .doc("How long a deleted metadata segment stays on disk. For tests only.");
 
     private QuorumSettings() {}
 }

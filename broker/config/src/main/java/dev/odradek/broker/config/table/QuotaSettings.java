@@ -6,7 +6,7 @@ import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 import org.jspecify.annotations.Nullable;
 
-/// Windows in which quotas are measured, and the byte rates of replication.
+/// Settings for the windows in which quotas are measured, and for the quota callback.
 public final class QuotaSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -14,21 +14,21 @@ public final class QuotaSettings {
             TABLE.intOf("quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .doc("Windows for which the handler time of clients is remembered.");
+                    .doc("The number of windows over which a client's request processing" + " time is measured for quotas.");
 
     public static final Setting<Integer> QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .doc("Length of one such window, and of the bursts that byte rates allow.");
+                    .doc("The length of one client quota window. A client with a byte rate" + " quota may transfer one window's worth of data in a" + " burst.");
 
     public static final Setting<Integer> REPLICATION_QUOTA_WINDOW_NUM =
             TABLE.intOf("replication.quota.window.num", 11)
                     .atLeast(1)
                     .low()
                     .notYet()
-                    .doc("Windows remembered for the rates of replication.");
+                    .doc("The number of windows over which replication throttle rates are" + " measured.");
 
     public static final Setting<Integer> REPLICATION_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("replication.quota.window.size.seconds", 1)
@@ -36,14 +36,14 @@ public final class QuotaSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .notYet()
-                    .doc("Length of one such window.");
+                    .doc("The length of one window for replication throttle rates.");
 
     public static final Setting<Integer> ALTER_LOG_DIRS_REPLICATION_QUOTA_WINDOW_NUM =
             TABLE.intOf("alter.log.dirs.replication.quota.window.num", 11)
                     .atLeast(1)
                     .low()
                     .notYet()
-                    .doc("Windows remembered for the rate of moves between log directories.");
+                    .doc("The number of windows over which the rate of replica moves between" + " log directories is measured.");
 
     public static final Setting<Integer> ALTER_LOG_DIRS_REPLICATION_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("alter.log.dirs.replication.quota.window.size.seconds", 1)
@@ -51,25 +51,25 @@ public final class QuotaSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .notYet()
-                    .doc("Length of one such window.");
+                    .doc("The length of one window for the rate of replica moves between log" + " directories.");
 
     public static final Setting<Integer> CONTROLLER_QUOTA_WINDOW_NUM =
             TABLE.intOf("controller.quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .doc("Windows remembered for the rate of changes to the cluster.");
+                    .doc("The number of windows over which controller mutation quotas are" + " measured.");
 
     public static final Setting<Integer> CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("controller.quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .doc("Length of one such window.");
+                    .doc("The length of one window for controller mutation quotas.");
 
     public static final Setting<@Nullable String> CLIENT_QUOTA_CALLBACK_CLASS =
             TABLE.classOrNull("client.quota.callback.class")
                     .low()
-                    .doc("Class that decides the quota of each client.");
+                    .doc("The ClientQuotaCallback class that determines the quotas of each" + " client.");
 
     private QuotaSettings() {}
 }

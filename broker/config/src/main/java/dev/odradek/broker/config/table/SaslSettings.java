@@ -8,7 +8,7 @@ import dev.odradek.broker.config.setting.Unit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SASL and its mechanisms.
+/// Settings for SASL and its mechanisms.
 public final class SaslSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -17,258 +17,258 @@ public final class SaslSettings {
                     .distinct()
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Mechanisms that are offered to clients.");
+                    .doc("The SASL mechanisms that clients may use to authenticate.");
 
     public static final Setting<String> SASL_MECHANISM_INTER_BROKER_PROTOCOL =
             TABLE.stringOf("sasl.mechanism.inter.broker.protocol", "GSSAPI")
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Mechanism between brokers.");
+                    .doc("The SASL mechanism that brokers use to authenticate to each other.");
 
     public static final Setting<String> SASL_MECHANISM_CONTROLLER_PROTOCOL =
             TABLE.stringOf("sasl.mechanism.controller.protocol", "GSSAPI")
                     .high()
                     .forSaslListeners()
-                    .doc("Mechanism towards controllers.");
+                    .doc("The SASL mechanism that nodes use to authenticate to controllers.");
 
     public static final Setting<@Nullable Password> SASL_JAAS_CONFIG =
             TABLE.passwordOrNull("sasl.jaas.config")
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Login context of a listener in JAAS syntax.");
+                    .doc("The JAAS login configuration of a listener. Set it with the prefix" + " listener.name.LISTENER.MECHANISM.");
 
     public static final Setting<@Nullable String> SASL_CLIENT_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.client.callback.handler.class")
                     .forSaslListeners()
-                    .doc("Class that answers the questions of a client's login.");
+                    .doc("The AuthenticateCallbackHandler class for the SASL client, used" + " when this node connects to another node.");
 
     public static final Setting<@Nullable String> SASL_SERVER_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.server.callback.handler.class")
                     .forSaslListeners()
                     .doc(
-                            "Class that answers the questions of the server side, for one listener and mechanism.");
+                            "The AuthenticateCallbackHandler class that verifies client" + " credentials. Set it per listener and mechanism.");
 
     public static final Setting<@Nullable String> SASL_LOGIN_CLASS =
             TABLE.classOrNull("sasl.login.class")
                     .forSaslListeners()
-                    .doc("Class that performs the login.");
+                    .doc("The class that performs this node's JAAS login.");
 
     public static final Setting<@Nullable String> SASL_LOGIN_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.login.callback.handler.class")
                     .forSaslListeners()
-                    .doc("Class that answers the questions of the login.");
+                    .doc("The AuthenticateCallbackHandler class that is used during this" + " node's JAAS login, for example to retrieve an OAuth" + " token.");
 
     public static final Setting<Integer> SASL_SERVER_MAX_RECEIVE_SIZE =
             TABLE.intOf("sasl.server.max.receive.size", 524_288)
                     .in(Unit.BYTES)
                     .forSaslListeners()
-                    .doc("Largest message of a client before it is authenticated.");
+                    .doc("The maximum size of a message from a client that has not yet" + " authenticated.");
 
     public static final Setting<@Nullable String> SASL_KERBEROS_SERVICE_NAME =
             TABLE.stringOrNull("sasl.kerberos.service.name")
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Kerberos name of the brokers.");
+                    .doc("The service name in the Kerberos principal of the brokers.");
 
     public static final Setting<String> SASL_KERBEROS_KINIT_CMD =
             TABLE.stringOf("sasl.kerberos.kinit.cmd", "/usr/bin/kinit")
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Where kinit is.");
+                    .doc("The path of the Kerberos kinit command.");
 
     public static final Setting<Double> SASL_KERBEROS_TICKET_RENEW_WINDOW_FACTOR =
             TABLE.doubleOf("sasl.kerberos.ticket.renew.window.factor", 0.8)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Share of a ticket's life after which it is renewed.");
+                    .doc("The fraction of a Kerberos ticket's lifetime after which it is" + " renewed.");
 
     public static final Setting<Double> SASL_KERBEROS_TICKET_RENEW_JITTER =
             TABLE.doubleOf("sasl.kerberos.ticket.renew.jitter", 0.05)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Share by which that moment is varied at random.");
+                    .doc("The maximum random fraction of the lifetime that is added to the" + " renewal time of a Kerberos ticket.");
 
     public static final Setting<Long> SASL_KERBEROS_MIN_TIME_BEFORE_RELOGIN =
             TABLE.longOf("sasl.kerberos.min.time.before.relogin", 60_000)
                     .in(Unit.MILLISECONDS)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Least pause between two attempts to renew.");
+                    .doc("The minimum time between two attempts to renew the Kerberos login.");
 
     public static final Setting<List<String>> SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES =
             TABLE.listOf("sasl.kerberos.principal.to.local.rules", "DEFAULT")
                     .distinct()
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Rules that make a short name of a Kerberos principal.");
+                    .doc("The rules that map Kerberos principal names to short user names." + " The first matching rule applies.");
 
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_FACTOR =
             TABLE.doubleOf("sasl.login.refresh.window.factor", 0.8)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Share of a credential's life after which it is renewed.");
+                    .doc("The fraction of a login credential's lifetime after which it is" + " refreshed.");
 
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_JITTER =
             TABLE.doubleOf("sasl.login.refresh.window.jitter", 0.05)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Share by which that moment is varied at random.");
+                    .doc("The maximum random fraction of the lifetime that is added to the" + " refresh time of a login credential.");
 
     public static final Setting<Short> SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS =
             TABLE.shortOf("sasl.login.refresh.min.period.seconds", 60)
                     .in(Unit.SECONDS)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Least life of a credential before it is renewed.");
+                    .doc("The minimum time to wait before a login credential is refreshed.");
 
     public static final Setting<Short> SASL_LOGIN_REFRESH_BUFFER_SECONDS =
             TABLE.shortOf("sasl.login.refresh.buffer.seconds", 300)
                     .in(Unit.SECONDS)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("Time before expiry that a renewal leaves.");
+                    .doc("The time that should remain before a login credential expires when" + " it is refreshed.");
 
     public static final Setting<@Nullable Integer> SASL_LOGIN_CONNECT_TIMEOUT_MS =
             TABLE.intOrNull("sasl.login.connect.timeout.ms")
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long a login waits for its provider's connection.");
+                    .doc("The timeout for connecting to the OAuth provider during login.");
 
     public static final Setting<@Nullable Integer> SASL_LOGIN_READ_TIMEOUT_MS =
             TABLE.intOrNull("sasl.login.read.timeout.ms")
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long a login waits for its provider's answer.");
+                    .doc("The timeout for reading the OAuth provider's response during" + " login.");
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MS =
             TABLE.longOf("sasl.login.retry.backoff.ms", 100)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("First pause before a login is tried again.");
+                    .doc("The initial backoff before a failed login at the OAuth provider is" + " retried.");
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MAX_MS =
             TABLE.longOf("sasl.login.retry.backoff.max.ms", 10_000)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("Longest pause before a login is tried again.");
+                    .doc("The maximum backoff before a failed login at the OAuth provider is" + " retried.");
 
     public static final Setting<String> SASL_OAUTHBEARER_SCOPE_CLAIM_NAME =
             TABLE.stringOf("sasl.oauthbearer.scope.claim.name", "scope")
                     .low()
                     .forSaslListeners()
-                    .doc("Name of the claim that lists the scope.");
+                    .doc("The name of the JWT claim that contains the scope.");
 
     public static final Setting<String> SASL_OAUTHBEARER_SUB_CLAIM_NAME =
             TABLE.stringOf("sasl.oauthbearer.sub.claim.name", "sub")
                     .low()
                     .forSaslListeners()
-                    .doc("Name of the claim that names the subject.");
+                    .doc("The name of the JWT claim that contains the subject.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL =
             TABLE.stringOrNull("sasl.oauthbearer.token.endpoint.url")
                     .forSaslListeners()
-                    .doc("Where tokens are issued.");
+                    .doc("The URL of the OAuth provider's token endpoint, from which this" + " node retrieves its access tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_JWKS_ENDPOINT_URL =
             TABLE.stringOrNull("sasl.oauthbearer.jwks.endpoint.url")
                     .forSaslListeners()
-                    .doc("Where the keys that verify tokens are found.");
+                    .doc("The URL of the JSON Web Key Set (JWKS) whose keys verify token" + " signatures.");
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How often those keys are fetched.");
+                    .doc("How often the JWKS is refreshed.");
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("First pause before those keys are fetched once more.");
+                    .doc("The initial backoff before a failed JWKS retrieval is retried.");
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("Longest pause before those keys are fetched once more.");
+                    .doc("The maximum backoff before a failed JWKS retrieval is retried.");
 
     public static final Setting<Integer> SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS =
             TABLE.intOf("sasl.oauthbearer.clock.skew.seconds", 30)
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How far the clocks of issuer and broker may differ.");
+                    .doc("The clock difference between the token issuer and the broker that" + " is tolerated when tokens are validated.");
 
     public static final Setting<List<String>> SASL_OAUTHBEARER_EXPECTED_AUDIENCE =
             TABLE.listOf("sasl.oauthbearer.expected.audience")
                     .distinct()
                     .high()
                     .forSaslListeners()
-                    .doc("Audiences of which a token must name one.");
+                    .doc("The accepted audiences. A token's aud claim must contain at least" + " one of them.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_EXPECTED_ISSUER =
             TABLE.stringOrNull("sasl.oauthbearer.expected.issuer")
                     .high()
                     .forSaslListeners()
-                    .doc("Issuer that a token must name.");
+                    .doc("The issuer that a token's iss claim must match.");
 
     public static final Setting<String> SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS =
             TABLE.classOf(
                             "sasl.oauthbearer.jwt.retriever.class",
                             "org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever")
                     .forSaslListeners()
-                    .doc("Class that gets tokens.");
+                    .doc("The JwtRetriever class that obtains access tokens.");
 
     public static final Setting<String> SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS =
             TABLE.classOf(
                             "sasl.oauthbearer.jwt.validator.class",
                             "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator")
                     .forSaslListeners()
-                    .doc("Class that checks tokens.");
+                    .doc("The JwtValidator class that validates access tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_SCOPE =
             TABLE.stringOrNull("sasl.oauthbearer.scope")
                     .forSaslListeners()
-                    .doc("Scope that is asked for.");
+                    .doc("The scope that this node requests for its access tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_ID =
             TABLE.stringOrNull("sasl.oauthbearer.client.credentials.client.id")
                     .forSaslListeners()
-                    .doc("Client id by which a token is asked for.");
+                    .doc("The client ID with which this node requests tokens through the" + " client credentials grant.");
 
     public static final Setting<@Nullable Password>
             SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET =
                     TABLE.passwordOrNull("sasl.oauthbearer.client.credentials.client.secret")
                             .forSaslListeners()
-                            .doc("Client secret by which a token is asked for.");
+                            .doc("The client secret with which this node requests tokens" + " through the client credentials grant.");
 
     public static final Setting<String> SASL_OAUTHBEARER_ASSERTION_ALGORITHM =
             TABLE.stringOf("sasl.oauthbearer.assertion.algorithm", "RS256")
                     .oneOfInAnyCase("ES256", "RS256")
                     .forSaslListeners()
-                    .doc("Algorithm by which assertions are signed.");
+                    .doc("The algorithm that signs the JWT assertions with which this node" + " requests tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_CLAIM_AUD =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.claim.aud")
                     .forSaslListeners()
-                    .doc("Audience claim of assertions.");
+                    .doc("The audience (aud) claim of generated JWT assertions.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.claim.iss")
                     .forSaslListeners()
-                    .doc("Issuer claim of assertions.");
+                    .doc("The issuer (iss) claim of generated JWT assertions.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_CLAIM_SUB =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.claim.sub")
                     .forSaslListeners()
-                    .doc("Subject claim of assertions.");
+                    .doc("The subject (sub) claim of generated JWT assertions.");
 
     public static final Setting<Integer> SASL_OAUTHBEARER_ASSERTION_CLAIM_EXP_SECONDS =
             TABLE.intOf("sasl.oauthbearer.assertion.claim.exp.seconds", 300)
@@ -276,7 +276,7 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long assertions are valid.");
+                    .doc("How long a generated JWT assertion remains valid; sets its exp" + " claim.");
 
     public static final Setting<Integer> SASL_OAUTHBEARER_ASSERTION_CLAIM_NBF_SECONDS =
             TABLE.intOf("sasl.oauthbearer.assertion.claim.nbf.seconds", 60)
@@ -284,33 +284,33 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long before now assertions begin to be valid.");
+                    .doc("How long before its creation a generated JWT assertion becomes" + " valid; sets its nbf claim.");
 
     public static final Setting<Boolean> SASL_OAUTHBEARER_ASSERTION_CLAIM_JTI_INCLUDE =
             TABLE.booleanOf("sasl.oauthbearer.assertion.claim.jti.include", false)
                     .forSaslListeners()
-                    .doc("Whether assertions carry an id of their own.");
+                    .doc("Whether generated JWT assertions include a unique ID (jti) claim.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_FILE =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.file")
                     .forSaslListeners()
-                    .doc("File of a ready-made assertion.");
+                    .doc("The file that contains a pre-generated JWT assertion.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_TEMPLATE_FILE =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.template.file")
                     .forSaslListeners()
-                    .doc("File of headers and claims for assertions.");
+                    .doc("The file that contains headers and claims to include in generated" + " JWT assertions.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.private.key.file")
                     .forSaslListeners()
-                    .doc("File of the private key that signs assertions.");
+                    .doc("The file that contains the private key for signing JWT assertions.");
 
     public static final Setting<@Nullable Password>
             SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE =
                     TABLE.passwordOrNull("sasl.oauthbearer.assertion.private.key.passphrase")
                             .forSaslListeners()
-                            .doc("Passphrase of that file.");
+                            .doc("The passphrase of the key in" + " sasl.oauthbearer.assertion.private.key.file.");
 
     private SaslSettings() {}
 }

@@ -7,7 +7,7 @@ import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 import org.jspecify.annotations.Nullable;
 
-/// Who may come in and what they may do.
+/// Settings for authorization, principals and delegation tokens.
 public final class SecuritySettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -15,7 +15,7 @@ public final class SecuritySettings {
             TABLE.stringOf("authorizer.class.name", "")
                     .low()
                     .doc(
-                            "Class that decides who may do what; everyone may do everything when empty.");
+                            "The Authorizer class that authorizes requests. If empty, all" + " requests are allowed.");
 
     public static final Setting<String> PRINCIPAL_BUILDER_CLASS =
             TABLE.classOf(
@@ -23,30 +23,30 @@ public final class SecuritySettings {
                             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
                     .perBroker()
                     .atStart()
-                    .doc("Class that names the principal behind a connection.");
+                    .doc("The KafkaPrincipalBuilder class that determines the principal of" + " each connection.");
 
     public static final Setting<@Nullable String> SECURITY_PROVIDERS =
             TABLE.stringOrNull("security.providers")
                     .low()
-                    .doc("Classes that register further security algorithms.");
+                    .doc("The SecurityProviderCreator classes that register additional Java" + " security providers.");
 
     public static final Setting<@Nullable Password> DELEGATION_TOKEN_SECRET_KEY =
             TABLE.passwordOrNull("delegation.token.secret.key")
-                    .doc("Secret by which delegation tokens are signed; the same on every node.");
+                    .doc("The secret key that signs delegation tokens. It must be the same" + " on all nodes; without it, delegation tokens are" + " disabled.");
 
     public static final Setting<Long> DELEGATION_TOKEN_MAX_LIFETIME_MS =
             TABLE.longOf("delegation.token.max.lifetime.ms", 604_800_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .forControllers()
-                    .doc("Longest life of a delegation token, renewals included.");
+                    .doc("The maximum lifetime of a delegation token, including renewals.");
 
     public static final Setting<Long> DELEGATION_TOKEN_EXPIRY_TIME_MS =
             TABLE.longOf("delegation.token.expiry.time.ms", 86_400_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .forControllers()
-                    .doc("How long a delegation token lasts before it must be renewed.");
+                    .doc("How long a delegation token is valid before it must be renewed.");
 
     public static final Setting<Long> DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS =
             TABLE.longOf("delegation.token.expiry.check.interval.ms", 3_600_000)

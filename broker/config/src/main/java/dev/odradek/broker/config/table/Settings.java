@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Every setting there is.
+/// The registry of all settings.
 public final class Settings {
     private static final List<Setting<?>> ALL =
             Stream.of(
@@ -45,17 +45,17 @@ public final class Settings {
 
     private Settings() {}
 
-    /// All rows of the table, in its order.
+    /// Returns all settings in declaration order.
     public static List<Setting<?>> all() {
         return ALL;
     }
 
-    /// The rows of one scope by name, in the order of the table.
+    /// Returns the settings of one scope by name, in declaration order.
     public static Map<String, Setting<?>> of(Scope scope) {
         return BY_NAME.getOrDefault(scope, Map.of());
     }
 
-    /// The row of this name in this scope; null when there is none.
+    /// Returns the setting with this name in this scope, or null if it is unknown.
     public static @Nullable Setting<?> find(Scope scope, String name) {
         return of(scope).get(name);
     }

@@ -5,7 +5,7 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 
-/// Coordinators of streams groups.
+/// Settings of the group coordinator for streams groups.
 public final class StreamsGroupSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -13,81 +13,81 @@ public final class StreamsGroupSettings {
             TABLE.intOf("group.streams.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("A member of a streams group that was silent for this long is removed.");
+                    .doc("How long a member of a streams group may go without a heartbeat" + " before it is removed.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.streams.min.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("Shortest session timeout that a streams group may be configured with.");
+                    .doc("The lower bound for the session timeout of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.streams.max.session.timeout.ms", 60_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("Longest session timeout that a streams group may be configured with.");
+                    .doc("The upper bound for the session timeout of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.streams.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("How often members of a streams group are told to report.");
+                    .doc("The heartbeat interval that the coordinator assigns to members of" + " a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.streams.min.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "Shortest heartbeat interval that a streams group may be configured with.");
+                            "The lower bound for the heartbeat interval of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.streams.max.heartbeat.interval.ms", 15_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("Longest heartbeat interval that a streams group may be configured with.");
+                    .doc("The upper bound for the heartbeat interval of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_SIZE =
             TABLE.intOf("group.streams.max.size", Integer.MAX_VALUE)
                     .atLeast(1)
-                    .doc("Most members of a streams group.");
+                    .doc("The maximum number of members in a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_NUM_STANDBY_REPLICAS =
             TABLE.intOf("group.streams.num.standby.replicas", 0)
                     .atLeast(0)
-                    .doc("Standby copies of each stateful task.");
+                    .doc("The number of standby replicas for each stateful task of a streams" + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_STANDBY_REPLICAS =
             TABLE.intOf("group.streams.max.standby.replicas", 2)
                     .atLeast(0)
-                    .doc("Most standby copies that a streams group may be configured with.");
+                    .doc("The upper bound for the number of standby replicas of a streams" + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS =
             TABLE.intOf("group.streams.initial.rebalance.delay.ms", 3000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "How long the first assignment of an empty streams group waits for more members.");
+                            "How long the coordinator waits for more members before it computes" + " the first assignment of an empty streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .doc("Least time between two assignments of one streams group.");
+                    .doc("The minimum time between two assignment computations for a streams" + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.min.assignment.interval.ms", 0)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "Shortest assignment interval that a streams group may be configured with.");
+                            "The lower bound for the assignment interval of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.max.assignment.interval.ms", 15_000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "Longest assignment interval that a streams group may be configured with.");
+                            "The upper bound for the assignment interval of a streams group.");
 
     private StreamsGroupSettings() {}
 }

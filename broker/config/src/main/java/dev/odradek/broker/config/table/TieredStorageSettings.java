@@ -6,31 +6,31 @@ import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 import org.jspecify.annotations.Nullable;
 
-/// Segments in remote storage.
+/// Settings for tiered storage.
 public final class TieredStorageSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
     public static final Setting<Boolean> REMOTE_LOG_STORAGE_SYSTEM_ENABLE =
             TABLE.booleanOf("remote.log.storage.system.enable", false)
                     .protects()
-                    .doc("Turn tiered storage on for this broker.");
+                    .doc("Whether tiered storage is enabled on this broker.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_STORAGE_MANAGER_CLASS_NAME =
             TABLE.stringOrNull("remote.log.storage.manager.class.name")
                     .nonEmpty()
                     .notYet()
-                    .doc("Class that stores segments remotely.");
+                    .doc("The RemoteStorageManager class that stores segments in remote" + " storage.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_STORAGE_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.storage.manager.class.path")
                     .notYet()
-                    .doc("Class path of that class.");
+                    .doc("The class path from which the remote storage manager is loaded.");
 
     public static final Setting<String> REMOTE_LOG_STORAGE_MANAGER_IMPL_PREFIX =
             TABLE.stringOf("remote.log.storage.manager.impl.prefix", "rsm.config.")
                     .nonEmpty()
                     .notYet()
-                    .doc("Settings with this prefix are handed to that class.");
+                    .doc("The prefix of the properties that are passed to the remote storage" + " manager.");
 
     public static final Setting<String> REMOTE_LOG_METADATA_MANAGER_CLASS_NAME =
             TABLE.stringOf(
@@ -38,24 +38,24 @@ public final class TieredStorageSettings {
                             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager")
                     .nonEmpty()
                     .notYet()
-                    .doc("Class that knows which segments are stored remotely.");
+                    .doc("The RemoteLogMetadataManager class that tracks the segments in" + " remote storage.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.metadata.manager.class.path")
                     .notYet()
-                    .doc("Class path of that class.");
+                    .doc("The class path from which the remote log metadata manager is" + " loaded.");
 
     public static final Setting<String> REMOTE_LOG_METADATA_MANAGER_IMPL_PREFIX =
             TABLE.stringOf("remote.log.metadata.manager.impl.prefix", "rlmm.config.")
                     .nonEmpty()
                     .notYet()
-                    .doc("Settings with this prefix are handed to that class.");
+                    .doc("The prefix of the properties that are passed to the remote log" + " metadata manager.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_LISTENER_NAME =
             TABLE.stringOrNull("remote.log.metadata.manager.listener.name")
                     .nonEmpty()
                     .notYet()
-                    .doc("Listener over which that class reaches the brokers.");
+                    .doc("The listener through which the remote log metadata manager" + " connects to brokers.");
 
     public static final Setting<Integer> REMOTE_LOG_METADATA_CUSTOM_METADATA_MAX_BYTES =
             TABLE.intOf("remote.log.metadata.custom.metadata.max.bytes", 128)
@@ -63,7 +63,7 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES)
                     .low()
                     .notYet()
-                    .doc("Most bytes that the storage class may keep with each segment.");
+                    .doc("The maximum size of the custom metadata that the remote storage" + " manager may attach to a segment.");
 
     public static final Setting<Long> REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES =
             TABLE.longOf("remote.log.index.file.cache.total.size.bytes", 1024 * 1024 * 1024)
@@ -72,7 +72,7 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .low()
                     .notYet()
-                    .doc("Disk that indexes fetched from remote storage may use.");
+                    .doc("The disk space for caching index files that are fetched from" + " remote storage.");
 
     public static final Setting<Long> REMOTE_LOG_INDEX_FILE_CACHE_TTL_MS =
             TABLE.longOf("remote.log.index.file.cache.ttl.ms", 900_000)
@@ -81,34 +81,34 @@ public final class TieredStorageSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("How long such an index stays unused before it goes.");
+                    .doc("How long an unused index file stays in the remote index cache.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.thread.pool.size", 2)
                     .atLeast(1)
                     .notYet()
-                    .doc("Threads for remote work in general.");
+                    .doc("The number of threads for general remote log tasks.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPIER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.copier.thread.pool.size", 10)
                     .atLeast(1)
                     .clusterWide()
                     .notYet()
-                    .doc("Threads that copy segments out.");
+                    .doc("The number of threads that copy segments to remote storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_EXPIRATION_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.expiration.thread.pool.size", 10)
                     .atLeast(1)
                     .clusterWide()
                     .notYet()
-                    .doc("Threads that delete remote segments.");
+                    .doc("The number of threads that delete expired remote segments.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FOLLOWER_THREAD_POOL_SIZE =
             TABLE.intOf("remote.log.manager.follower.thread.pool.size", 2)
                     .atLeast(1)
                     .clusterWide()
                     .notYet()
-                    .doc("Threads that follow remote state for followers.");
+                    .doc("The number of threads that track the remote log state of follower" + " replicas.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_INTERVAL_MS =
             TABLE.longOf("remote.log.manager.task.interval.ms", 30_000)
@@ -116,7 +116,7 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .notYet()
-                    .doc("How often each partition's remote work is looked at.");
+                    .doc("How often the remote log tasks of each partition run.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_RETRY_BACKOFF_MS =
             TABLE.longOf("remote.log.manager.task.retry.backoff.ms", 500)
@@ -125,7 +125,7 @@ public final class TieredStorageSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("First pause after remote work failed.");
+                    .doc("The initial backoff before a failed remote log task is retried.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_RETRY_BACKOFF_MAX_MS =
             TABLE.longOf("remote.log.manager.task.retry.backoff.max.ms", 30_000)
@@ -134,7 +134,7 @@ public final class TieredStorageSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("Longest pause after remote work failed.");
+                    .doc("The maximum backoff before a failed remote log task is retried.");
 
     public static final Setting<Double> REMOTE_LOG_MANAGER_TASK_RETRY_JITTER =
             TABLE.doubleOf("remote.log.manager.task.retry.jitter", 0.2)
@@ -142,7 +142,7 @@ public final class TieredStorageSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("Share by which such a pause is varied at random.");
+                    .doc("The fraction by which the backoff of remote log tasks is varied at" + " random.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND =
             TABLE.longOf("remote.log.manager.copy.max.bytes.per.second", Long.MAX_VALUE)
@@ -150,20 +150,20 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
                     .notYet()
-                    .doc("Most bytes per second copied out.");
+                    .doc("The maximum rate at which a broker copies data to remote storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPY_QUOTA_WINDOW_NUM =
             TABLE.intOf("remote.log.manager.copy.quota.window.num", 11)
                     .atLeast(1)
                     .notYet()
-                    .doc("Windows remembered for that rate.");
+                    .doc("The number of windows over which the remote copy rate is measured.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_COPY_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("remote.log.manager.copy.quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .notYet()
-                    .doc("Length of one such window.");
+                    .doc("The length of one window for the remote copy rate.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND =
             TABLE.longOf("remote.log.manager.fetch.max.bytes.per.second", Long.MAX_VALUE)
@@ -171,34 +171,34 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
                     .notYet()
-                    .doc("Most bytes per second read back.");
+                    .doc("The maximum rate at which a broker fetches data from remote" + " storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FETCH_QUOTA_WINDOW_NUM =
             TABLE.intOf("remote.log.manager.fetch.quota.window.num", 11)
                     .atLeast(1)
                     .notYet()
-                    .doc("Windows remembered for that rate.");
+                    .doc("The number of windows over which the remote fetch rate is" + " measured.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FETCH_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("remote.log.manager.fetch.quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .notYet()
-                    .doc("Length of one such window.");
+                    .doc("The length of one window for the remote fetch rate.");
 
     public static final Setting<Integer> REMOTE_LOG_READER_THREADS =
             TABLE.intOf("remote.log.reader.threads", 10)
                     .atLeast(1)
                     .clusterWide()
                     .notYet()
-                    .doc("Threads that read remote segments for consumers.");
+                    .doc("The number of threads that read remote segments for consumers.");
 
     public static final Setting<Integer> REMOTE_LOG_READER_MAX_PENDING_TASKS =
             TABLE.intOf("remote.log.reader.max.pending.tasks", 100)
                     .atLeast(1)
                     .notYet()
                     .doc(
-                            "Remote reads that may wait; beyond that consumers are answered with an error.");
+                            "The maximum number of queued remote reads. Further fetches from" + " remote storage fail with an error.");
 
     public static final Setting<Integer> REMOTE_FETCH_MAX_WAIT_MS =
             TABLE.intOf("remote.fetch.max.wait.ms", 500)
@@ -206,7 +206,7 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .notYet()
-                    .doc("How long a fetch waits for remote data.");
+                    .doc("The maximum time that a fetch waits for data from remote storage.");
 
     public static final Setting<Long> REMOTE_LIST_OFFSETS_REQUEST_TIMEOUT_MS =
             TABLE.longOf("remote.list.offsets.request.timeout.ms", 30_000)
@@ -214,7 +214,7 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .notYet()
-                    .doc("How long a search for offsets waits for remote data.");
+                    .doc("The maximum time that a ListOffsets request waits for data from" + " remote storage.");
 
     public static final Setting<Long> LOG_LOCAL_RETENTION_MS =
             TABLE.longOf("log.local.retention.ms", -2)
@@ -223,7 +223,7 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .notYet()
                     .doc(
-                            "How long a segment that is stored remotely stays here too; -2 as long as log.retention.ms.");
+                            "How long segments that were copied to remote storage are also" + " retained locally; -2 uses log.retention.ms.");
 
     public static final Setting<Long> LOG_LOCAL_RETENTION_BYTES =
             TABLE.longOf("log.local.retention.bytes", -2)
@@ -232,7 +232,7 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .notYet()
                     .doc(
-                            "Size up to which such segments stay here too; -2 as log.retention.bytes.");
+                            "The local size of a partition above which segments that were" + " copied to remote storage are deleted locally; -2 uses" + " log.retention.bytes.");
 
     private TieredStorageSettings() {}
 }

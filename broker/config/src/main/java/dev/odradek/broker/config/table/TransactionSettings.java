@@ -5,7 +5,7 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingTable;
 import dev.odradek.broker.config.setting.Unit;
 
-/// Transactions, their coordinator and its topic.
+/// Settings for transactions, the transaction coordinator and the transaction state topic.
 public final class TransactionSettings {
     static final SettingTable TABLE = new SettingTable(Scope.BROKER);
 
@@ -14,32 +14,32 @@ public final class TransactionSettings {
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("Longest transaction timeout that a producer may ask for.");
+                    .doc("The longest transaction timeout that a producer may request.");
 
     public static final Setting<Integer> TRANSACTION_STATE_LOG_NUM_PARTITIONS =
             TABLE.intOf("transaction.state.log.num.partitions", 50)
                     .atLeast(1)
                     .high()
-                    .doc("Partitions of the transaction topic; not to be changed once it exists.");
+                    .doc("The number of partitions of the transaction state topic. Do not" + " change it after the topic has been created.");
 
     public static final Setting<Short> TRANSACTION_STATE_LOG_REPLICATION_FACTOR =
             TABLE.shortOf("transaction.state.log.replication.factor", 3)
                     .atLeast(1)
                     .high()
-                    .doc("Replicas of the transaction topic.");
+                    .doc("The replication factor of the transaction state topic.");
 
     public static final Setting<Integer> TRANSACTION_STATE_LOG_MIN_ISR =
             TABLE.intOf("transaction.state.log.min.isr", 2)
                     .atLeast(1)
                     .high()
-                    .doc("Replicas of the transaction topic that must hold a write.");
+                    .doc("The min.insync.replicas value of the transaction state topic.");
 
     public static final Setting<Integer> TRANSACTION_STATE_LOG_SEGMENT_BYTES =
             TABLE.intOf("transaction.state.log.segment.bytes", 100 * 1024 * 1024)
                     .atLeast(1)
                     .in(Unit.BYTES)
                     .high()
-                    .doc("Segment size of the transaction topic.");
+                    .doc("The segment size of the transaction state topic.");
 
     public static final Setting<Integer> TRANSACTION_STATE_LOG_LOAD_BUFFER_SIZE =
             TABLE.intOf("transaction.state.log.load.buffer.size", 5 * 1024 * 1024)
@@ -47,14 +47,14 @@ public final class TransactionSettings {
                     .in(Unit.BYTES)
                     .high()
                     .doc(
-                            "Bytes read at once while a partition of the transaction topic is loaded.");
+                            "The amount of data read at a time when the coordinator loads a" + " partition of the transaction state topic.");
 
     public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
             TABLE.intOf("transactional.id.expiration.ms", 604_800_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("A transactional id without a transaction for this long is forgotten.");
+                    .doc("How long a transactional ID may go without a transaction before it" + " expires.");
 
     public static final Setting<Integer>
             TRANSACTION_ABORT_TIMED_OUT_TRANSACTION_CLEANUP_INTERVAL_MS =
@@ -65,7 +65,7 @@ public final class TransactionSettings {
                             .in(Unit.MILLISECONDS)
                             .low()
                             .doc(
-                                    "How often transactions past their timeout are looked for and aborted.");
+                                    "How often the coordinator checks for timed-out" + " transactions and aborts them.");
 
     public static final Setting<Integer>
             TRANSACTION_REMOVE_EXPIRED_TRANSACTION_CLEANUP_INTERVAL_MS =
@@ -75,34 +75,34 @@ public final class TransactionSettings {
                             .atLeast(1)
                             .in(Unit.MILLISECONDS)
                             .low()
-                            .doc("How often transactional ids past their time are looked for.");
+                            .doc("How often the coordinator checks for expired transactional" + " IDs and removes them.");
 
     public static final Setting<Boolean> TRANSACTION_PARTITION_VERIFICATION_ENABLE =
             TABLE.booleanOf("transaction.partition.verification.enable", true)
                     .clusterWide()
                     .low()
                     .doc(
-                            "Check that a partition belongs to the transaction before its records are written.");
+                            "Whether the leader verifies that a partition has been added to the" + " transaction before it appends transactional records.");
 
     public static final Setting<Boolean> TRANSACTION_TWO_PHASE_COMMIT_ENABLE =
             TABLE.booleanOf("transaction.two.phase.commit.enable", false)
                     .low()
                     .doc(
-                            "Let producers take part in an outer two-phase commit, without a transaction timeout.");
+                            "Whether producers may take part in an external two-phase commit." + " Such transactions have no timeout.");
 
     public static final Setting<Integer> ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MS =
             TABLE.intOf("add.partitions.to.txn.retry.backoff.ms", 20)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("Longest pause before a partition is added to a transaction once more.");
+                    .doc("The maximum backoff between a leader's attempts to add a partition" + " to a transaction.");
 
     public static final Setting<Integer> ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MAX_MS =
             TABLE.intOf("add.partitions.to.txn.retry.backoff.max.ms", 100)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("How long the partition's leader tries to add it to a transaction.");
+                    .doc("The total time for which a leader retries adding a partition to a" + " transaction.");
 
     private TransactionSettings() {}
 }

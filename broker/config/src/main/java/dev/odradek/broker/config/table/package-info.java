@@ -1,5 +1,5 @@
-/// Every setting that Apache Kafka knows, and our own, in one class per subject. `Settings` finds a
-/// setting by its name.
+/// The definitions of all Apache Kafka settings and of Odradek's own, in one class per subject.
+/// `Settings` looks up a setting by name.
 @NullMarked
 package dev.odradek.broker.config.table;
 
