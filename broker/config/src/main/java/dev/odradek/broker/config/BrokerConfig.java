@@ -231,7 +231,10 @@ public final class BrokerConfig {
     }
 
     /// Returns the value of a broker setting; null only if the setting's type is nullable.
-    @SuppressWarnings({"unchecked", "NullAway"}) // parsed() stores the value that this setting parsed
+    @SuppressWarnings({
+        "unchecked",
+        "NullAway"
+    }) // parsed() stores the value that this setting parsed
     public <T extends @Nullable Object> T get(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;

@@ -159,19 +159,24 @@ final class CrossChecks {
                 !voterIds.isEmpty() || !config.bootstrapControllers().isEmpty(),
                 QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                 "(empty)",
-                "either this setting or controller.quorum.bootstrap.servers must list the" + " controllers");
+                "either this setting or controller.quorum.bootstrap.servers must list the"
+                        + " controllers");
         if (config.isController()) {
             require(
                     voterIds.isEmpty() || voterIds.contains(config.nodeId()),
                     QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                     config.voters(),
-                    "must contain an entry for node.id=" + config.nodeId() + " because process.roles includes controller");
+                    "must contain an entry for node.id="
+                            + config.nodeId()
+                            + " because process.roles includes controller");
         } else {
             require(
                     !voterIds.contains(config.nodeId()),
                     QuorumSettings.CONTROLLER_QUORUM_VOTERS,
                     config.voters(),
-                    "must not contain an entry for node.id=" + config.nodeId() + " because process.roles does not include controller");
+                    "must not contain an entry for node.id="
+                            + config.nodeId()
+                            + " because process.roles does not include controller");
             require(
                     !config.get(QuorumSettings.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE),
                     QuorumSettings.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE,
@@ -196,13 +201,15 @@ final class CrossChecks {
                     boundNames.containsAll(plan.controllerNames()),
                     controllerNames,
                     shown,
-                    "each name must be defined in listeners because process.roles includes" + " controller");
+                    "each name must be defined in listeners because process.roles includes"
+                            + " controller");
         } else {
             require(
                     plan.boundForController().isEmpty(),
                     controllerNames,
                     shown,
-                    "must not contain a name defined in listeners because process.roles does" + " not include controller");
+                    "must not contain a name defined in listeners because process.roles does"
+                            + " not include controller");
             for (String name : plan.controllerNames()) {
                 require(
                         plan.protocols().containsKey(ListenerPlan.upper(name)),
@@ -252,7 +259,8 @@ final class CrossChecks {
                 plan.advertisedController().size() == plan.bound().size(),
                 NetworkSettings.LISTENERS,
                 plan.bound(),
-                "must only contain the listeners in controller.listener.names because" + " process.roles does not include broker");
+                "must only contain the listeners in controller.listener.names because"
+                        + " process.roles does not include broker");
         require(
                 !config.isSet(ReplicationSettings.INTER_BROKER_LISTENER_NAME)
                         || !plan.controllerNames().contains(plan.interBroker()),

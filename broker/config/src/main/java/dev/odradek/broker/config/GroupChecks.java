@@ -84,7 +84,14 @@ final class GroupChecks {
                     value >= least && value <= most,
                     bounded.value(),
                     value,
-                    "must be between " + bounded.least() + "=" + least + " and " + bounded.most() + "=" + most);
+                    "must be between "
+                            + bounded.least()
+                            + "="
+                            + least
+                            + " and "
+                            + bounded.most()
+                            + "="
+                            + most);
         }
         longerThanHeartbeat(
                 config,

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// as applied.
 final class IdleChanges {
     private static final String AT_START =
-            "it is only read from the properties file at startup; set it there and restart the" + " node";
+            "it is only read from the properties file at startup; set it there and restart the"
+                    + " node";
 
     private IdleChanges() {}
 

@@ -69,7 +69,8 @@ public record ListenerPlan(
     public SecurityProtocol protocol(String listener) {
         SecurityProtocol protocol = protocols.get(upper(listener));
         if (protocol == null) {
-            throw new IllegalArgumentException("No security protocol is defined for listener " + listener);
+            throw new IllegalArgumentException(
+                    "No security protocol is defined for listener " + listener);
         }
         return protocol;
     }
@@ -172,7 +173,10 @@ public record ListenerPlan(
             Setting<?> setting, String entry, Map<String, SecurityProtocol> protocols) {
         Matcher matcher = ENTRY.matcher(entry);
         if (!matcher.matches()) {
-            throw refused(setting, entry, "must have the form NAME://host:port, with an IPv6 address in brackets");
+            throw refused(
+                    setting,
+                    entry,
+                    "must have the form NAME://host:port, with an IPv6 address in brackets");
         }
         String name = upper(matcher.group(1));
         SecurityProtocol protocol = protocols.get(name);

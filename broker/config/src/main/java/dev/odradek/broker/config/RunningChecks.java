@@ -60,7 +60,12 @@ public final class RunningChecks {
         }
         if (CONNECTIONS.contains(setting)) {
             // With a limit of 0, no client could connect to undo the change.
-            return "Invalid " + name + " " + number + ": must be at least 1, or no client could connect, not even to" + " undo the change";
+            return "Invalid "
+                    + name
+                    + " "
+                    + number
+                    + ": must be at least 1, or no client could connect, not even to"
+                    + " undo the change";
         }
         return THREADS.contains(setting)
                 ? threadsLine(name, number) + ", value should be at least 1"

@@ -44,19 +44,25 @@ final class StartWarnings {
         }
         if (!unknown.isEmpty()) {
             warnings.add(
-                    "Unknown settings are " + (hasOwnClass(config) ? "passed to plug-ins: " : "ignored: ") + String.join(", ", unknown));
+                    "Unknown settings are "
+                            + (hasOwnClass(config) ? "passed to plug-ins: " : "ignored: ")
+                            + String.join(", ", unknown));
         }
         if (!notYet.isEmpty()) {
-            warnings.add("Ignoring settings that are not implemented yet: " + String.join(", ", notYet));
+            warnings.add(
+                    "Ignoring settings that are not implemented yet: " + String.join(", ", notYet));
         }
         if (!outOfPlace.isEmpty()) {
             warnings.add(
-                    "Ignoring settings that cannot be set per listener: " + String.join(", ", outOfPlace));
+                    "Ignoring settings that cannot be set per listener: "
+                            + String.join(", ", outOfPlace));
         }
         List<String> controllerListeners = config.listeners().controllerNames();
         if (!config.isController() && controllerListeners.size() > 1) {
             warnings.add(
-                    "Only the first entry of controller.listener.names=" + String.join(",", controllerListeners) + " is used because process.roles does not include controller");
+                    "Only the first entry of controller.listener.names="
+                            + String.join(",", controllerListeners)
+                            + " is used because process.roles does not include controller");
         }
         clientCertificates(config, warnings);
         heartbeat(config, warnings);
@@ -73,7 +79,14 @@ final class StartWarnings {
             if (listener.protocol() == SecurityProtocol.SASL_SSL
                     && !config.isSetForListener(listener.name(), setting)) {
                 warnings.add(
-                        setting + "=" + config.get(setting) + " does not apply to listener " + listener.name() + ", which uses SASL authentication; to request client" + " certificates there, set " + BrokerConfig.ofListener(listener.name(), setting));
+                        setting
+                                + "="
+                                + config.get(setting)
+                                + " does not apply to listener "
+                                + listener.name()
+                                + ", which uses SASL authentication; to request client"
+                                + " certificates there, set "
+                                + BrokerConfig.ofListener(listener.name(), setting));
             }
         }
     }
@@ -83,7 +96,11 @@ final class StartWarnings {
         int sessionMs = config.get(NodeSettings.BROKER_SESSION_TIMEOUT_MS);
         if (2L * heartbeatMs > sessionMs) {
             warnings.add(
-                    "broker.heartbeat.interval.ms=" + heartbeatMs + " should be at most half of broker.session.timeout.ms=" + sessionMs + ", or a broker may be fenced between two heartbeats");
+                    "broker.heartbeat.interval.ms="
+                            + heartbeatMs
+                            + " should be at most half of broker.session.timeout.ms="
+                            + sessionMs
+                            + ", or a broker may be fenced between two heartbeats");
         }
     }
 

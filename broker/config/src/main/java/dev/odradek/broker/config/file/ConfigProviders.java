@@ -40,7 +40,10 @@ public final class ConfigProviders {
         public Map<String, String> get(String path, Set<String> keys) {
             if (!path.isEmpty()) {
                 throw new InvalidSettingException(
-                        "Environment variables do not take a path: remove " + path + " before " + String.join(", ", keys));
+                        "Environment variables do not take a path: remove "
+                                + path
+                                + " before "
+                                + String.join(", ", keys));
             }
             Map<String, String> found = new HashMap<>(variables);
             found.keySet().removeIf(key -> !allowed.matcher(key).matches());
@@ -113,7 +116,12 @@ public final class ConfigProviders {
         String className = values.get(classSetting);
         if (className == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + classSetting + ": set it to the class of the provider, or remove " + name + " from " + NodeSettings.CONFIG_PROVIDERS);
+                    "Missing configuration "
+                            + classSetting
+                            + ": set it to the class of the provider, or remove "
+                            + name
+                            + " from "
+                            + NodeSettings.CONFIG_PROVIDERS);
         }
         String allowed = System.getProperty(ALLOWED_PROPERTY);
         if (allowed != null

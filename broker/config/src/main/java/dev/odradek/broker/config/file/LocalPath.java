@@ -16,7 +16,15 @@ public final class LocalPath {
         } catch (InvalidPathException e) {
             boolean hasNul = text.indexOf('\0') >= 0;
             throw new InvalidSettingException(
-                    "Invalid value " + text + " for " + what + (hasNul ? ": a path must not contain a NUL character" : ": the locale of this process cannot encode these characters (" + System.getProperty("sun.jnu.encoding") + "); use a UTF-8 locale, such as LC_ALL=C.UTF-8"));
+                    "Invalid value "
+                            + text
+                            + " for "
+                            + what
+                            + (hasNul
+                                    ? ": a path must not contain a NUL character"
+                                    : ": the locale of this process cannot encode these characters ("
+                                            + System.getProperty("sun.jnu.encoding")
+                                            + "); use a UTF-8 locale, such as LC_ALL=C.UTF-8"));
         }
     }
 }

@@ -38,7 +38,11 @@ public final class QuickStart {
         ServerProperties.override(values, overrides);
         if (logDirs.contains(",") && logDirs.equals(values.get("log.dirs"))) {
             throw new InvalidSettingException(
-                    "Cannot store data in " + logDirs + " because log.dirs treats a comma as a separator: move Odradek to" + " a directory without a comma, or choose another directory with" + " --override log.dirs=<path>");
+                    "Cannot store data in "
+                            + logDirs
+                            + " because log.dirs treats a comma as a separator: move Odradek to"
+                            + " a directory without a comma, or choose another directory with"
+                            + " --override log.dirs=<path>");
         }
         return values;
     }

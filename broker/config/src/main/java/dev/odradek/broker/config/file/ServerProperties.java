@@ -98,7 +98,8 @@ public final class ServerProperties {
             return withoutMark(
                     charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString(), mark);
         } catch (CharacterCodingException _) {
-            return text(bytes, StandardCharsets.ISO_8859_1); // every byte sequence is valid ISO 8859-1
+            return text(
+                    bytes, StandardCharsets.ISO_8859_1); // every byte sequence is valid ISO 8859-1
         }
     }
 

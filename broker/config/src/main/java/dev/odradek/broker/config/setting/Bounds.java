@@ -135,7 +135,10 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return (words.isEmpty() ? "" : "chosen from " + String.join(", ", words) + ", ") + (emptyAllowed ? "with no empty entries" : "with at least one entry and no empty entries");
+            return (words.isEmpty() ? "" : "chosen from " + String.join(", ", words) + ", ")
+                    + (emptyAllowed
+                            ? "with no empty entries"
+                            : "with at least one entry and no empty entries");
         }
     }
 
@@ -177,7 +180,8 @@ public sealed interface Bounds {
 
         @Override
         public String rule() {
-            return "earliest, latest, or by_duration: followed by a non-negative ISO 8601" + " duration";
+            return "earliest, latest, or by_duration: followed by a non-negative ISO 8601"
+                    + " duration";
         }
     }
 

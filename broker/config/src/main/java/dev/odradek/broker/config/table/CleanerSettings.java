@@ -11,7 +11,9 @@ public final class CleanerSettings {
 
     public static final Setting<Boolean> LOG_CLEANER_ENABLE =
             TABLE.booleanOf("log.cleaner.enable", true)
-                    .doc("Whether the log cleaner runs. Without it, compacted topics grow" + " without limit.");
+                    .doc(
+                            "Whether the log cleaner runs. Without it, compacted topics grow"
+                                    + " without limit.");
 
     public static final Setting<Integer> LOG_CLEANER_THREADS =
             TABLE.intOf("log.cleaner.threads", 1)
@@ -29,33 +31,43 @@ public final class CleanerSettings {
             TABLE.longOf("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .doc("The memory for the map of record keys that compaction builds," + " shared by all cleaner threads.");
+                    .doc(
+                            "The memory for the map of record keys that compaction builds,"
+                                    + " shared by all cleaner threads.");
 
     public static final Setting<Integer> LOG_CLEANER_IO_BUFFER_SIZE =
             TABLE.intOf("log.cleaner.io.buffer.size", 524_288)
                     .atLeast(0)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .doc("The memory for the cleaner's read and write buffers, shared by all" + " cleaner threads.");
+                    .doc(
+                            "The memory for the cleaner's read and write buffers, shared by all"
+                                    + " cleaner threads.");
 
     public static final Setting<Double> LOG_CLEANER_IO_BUFFER_LOAD_FACTOR =
             TABLE.doubleOf("log.cleaner.io.buffer.load.factor", 0.9)
                     .clusterWide()
                     .doc(
-                            "The maximum fill ratio of the cleaner's key map. A higher ratio" + " compacts more of a log in one pass but causes more hash" + " collisions.");
+                            "The maximum fill ratio of the cleaner's key map. A higher ratio"
+                                    + " compacts more of a log in one pass but causes more hash"
+                                    + " collisions.");
 
     public static final Setting<Long> LOG_CLEANER_BACKOFF_MS =
             TABLE.longOf("log.cleaner.backoff.ms", 15_000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .doc("How long the cleaner waits before checking again when no log needs" + " compaction.");
+                    .doc(
+                            "How long the cleaner waits before checking again when no log needs"
+                                    + " compaction.");
 
     public static final Setting<Double> LOG_CLEANER_MIN_CLEANABLE_RATIO =
             TABLE.doubleOf("log.cleaner.min.cleanable.ratio", 0.5)
                     .between(0, 1)
                     .clusterWide()
-                    .doc("The fraction of a log that must be uncompacted before the cleaner" + " compacts it.");
+                    .doc(
+                            "The fraction of a log that must be uncompacted before the cleaner"
+                                    + " compacts it.");
 
     public static final Setting<Long> LOG_CLEANER_DELETE_RETENTION_MS =
             TABLE.longOf("log.cleaner.delete.retention.ms", 86_400_000)
@@ -71,7 +83,9 @@ public final class CleanerSettings {
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .whenUnreadable(Long.MAX_VALUE)
-                    .doc("The minimum age that a record must reach before it can be" + " compacted.");
+                    .doc(
+                            "The minimum age that a record must reach before it can be"
+                                    + " compacted.");
 
     public static final Setting<Long> LOG_CLEANER_MAX_COMPACTION_LAG_MS =
             TABLE.longOf("log.cleaner.max.compaction.lag.ms", Long.MAX_VALUE)
@@ -79,7 +93,9 @@ public final class CleanerSettings {
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .whenUnreadable(Long.MAX_VALUE)
-                    .doc("The age at which an uncompacted record makes its log eligible for" + " compaction, regardless of the cleanable ratio.");
+                    .doc(
+                            "The age at which an uncompacted record makes its log eligible for"
+                                    + " compaction, regardless of the cleanable ratio.");
 
     private CleanerSettings() {}
 }

@@ -18,12 +18,17 @@ public final class ClientMetricsSettings {
     public static final Setting<List<String>> MATCH =
             TABLE.listOf("match")
                     .distinct()
-                    .doc("Selects the clients that the subscription applies to, as" + " attribute=pattern pairs. An empty list matches all" + " clients.");
+                    .doc(
+                            "Selects the clients that the subscription applies to, as"
+                                    + " attribute=pattern pairs. An empty list matches all"
+                                    + " clients.");
 
     public static final Setting<List<String>> METRICS =
             TABLE.listOf("metrics")
                     .distinct()
-                    .doc("The name prefixes of the metrics that clients should push, or *" + " for all metrics.");
+                    .doc(
+                            "The name prefixes of the metrics that clients should push, or *"
+                                    + " for all metrics.");
 
     private ClientMetricsSettings() {}
 }

@@ -17,23 +17,31 @@ public final class EntityQuotaSettings {
             USERS_AND_CLIENTS
                     .longOf("consumer_byte_rate", Long.MAX_VALUE)
                     .in(Unit.BYTES_PER_SECOND)
-                    .doc("The maximum rate at which a client may fetch from each broker" + " before it is throttled.");
+                    .doc(
+                            "The maximum rate at which a client may fetch from each broker"
+                                    + " before it is throttled.");
 
     public static final Setting<Long> PRODUCER_BYTE_RATE =
             USERS_AND_CLIENTS
                     .longOf("producer_byte_rate", Long.MAX_VALUE)
                     .in(Unit.BYTES_PER_SECOND)
-                    .doc("The maximum rate at which a client may produce to each broker" + " before it is throttled.");
+                    .doc(
+                            "The maximum rate at which a client may produce to each broker"
+                                    + " before it is throttled.");
 
     public static final Setting<Double> REQUEST_PERCENTAGE =
             USERS_AND_CLIENTS
                     .doubleOf("request_percentage", Integer.MAX_VALUE)
-                    .doc("The maximum request processing time that a client may use on each" + " broker, as a percentage of one thread.");
+                    .doc(
+                            "The maximum request processing time that a client may use on each"
+                                    + " broker, as a percentage of one thread.");
 
     public static final Setting<Double> CONTROLLER_MUTATION_RATE =
             USERS_AND_CLIENTS
                     .doubleOf("controller_mutation_rate", Integer.MAX_VALUE)
-                    .doc("The maximum number of partitions per second that a client may" + " create or delete.");
+                    .doc(
+                            "The maximum number of partitions per second that a client may"
+                                    + " create or delete.");
 
     public static final Setting<@Nullable String> SCRAM_SHA_256 =
             USERS_AND_CLIENTS
@@ -51,28 +59,36 @@ public final class EntityQuotaSettings {
             ADDRESSES
                     .intOf("connection_creation_rate", Integer.MAX_VALUE)
                     .atLeast(0)
-                    .doc("The maximum number of new connections per second that an IP" + " address may open to each broker.");
+                    .doc(
+                            "The maximum number of new connections per second that an IP"
+                                    + " address may open to each broker.");
 
     public static final Setting<Long> LEADER_REPLICATION_THROTTLED_RATE =
             RUN_TIME.longOf("leader.replication.throttled.rate", Long.MAX_VALUE)
                     .atLeast(0)
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
-                    .doc("The maximum rate at which a broker, as leader, sends data for" + " throttled replicas.");
+                    .doc(
+                            "The maximum rate at which a broker, as leader, sends data for"
+                                    + " throttled replicas.");
 
     public static final Setting<Long> FOLLOWER_REPLICATION_THROTTLED_RATE =
             RUN_TIME.longOf("follower.replication.throttled.rate", Long.MAX_VALUE)
                     .atLeast(0)
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
-                    .doc("The maximum rate at which a broker, as follower, fetches data for" + " throttled replicas.");
+                    .doc(
+                            "The maximum rate at which a broker, as follower, fetches data for"
+                                    + " throttled replicas.");
 
     public static final Setting<Long> REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND =
             RUN_TIME.longOf("replica.alter.log.dirs.io.max.bytes.per.second", Long.MAX_VALUE)
                     .atLeast(0)
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
-                    .doc("The maximum rate at which a broker copies replicas between its log" + " directories.");
+                    .doc(
+                            "The maximum rate at which a broker copies replicas between its log"
+                                    + " directories.");
 
     private EntityQuotaSettings() {}
 }

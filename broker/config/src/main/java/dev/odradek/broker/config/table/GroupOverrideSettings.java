@@ -16,76 +16,101 @@ public final class GroupOverrideSettings {
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.consumer.session.timeout.ms")
                     .doc(
-                            "How long a member of this consumer group may go without a" + " heartbeat before it is removed.");
+                            "How long a member of this consumer group may go without a"
+                                    + " heartbeat before it is removed.");
 
     public static final Setting<Integer> CONSUMER_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("consumer.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.consumer.heartbeat.interval.ms")
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " this consumer group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " this consumer group.");
 
     public static final Setting<Integer> CONSUMER_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("consumer.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.consumer.assignment.interval.ms")
-                    .doc("The minimum time between two assignment computations for this" + " consumer group.");
+                    .doc(
+                            "The minimum time between two assignment computations for this"
+                                    + " consumer group.");
 
     public static final Setting<Integer> SHARE_SESSION_TIMEOUT_MS =
             TABLE.intOf("share.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.share.session.timeout.ms")
-                    .doc("How long a member of this share group may go without a heartbeat" + " before it is removed.");
+                    .doc(
+                            "How long a member of this share group may go without a heartbeat"
+                                    + " before it is removed.");
 
     public static final Setting<Integer> SHARE_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("share.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.share.heartbeat.interval.ms")
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " this share group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " this share group.");
 
     public static final Setting<Integer> SHARE_RECORD_LOCK_DURATION_MS =
             TABLE.intOf("share.record.lock.duration.ms", 30_000)
                     .atLeast(1000)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.share.record.lock.duration.ms")
-                    .doc("How long a member of this share group holds the lock on an" + " acquired record before the record can be delivered" + " again.");
+                    .doc(
+                            "How long a member of this share group holds the lock on an"
+                                    + " acquired record before the record can be delivered"
+                                    + " again.");
 
     public static final Setting<Integer> SHARE_DELIVERY_COUNT_LIMIT =
             TABLE.intOf("share.delivery.count.limit", 5)
                     .atLeast(2)
                     .orFrom("group.share.delivery.count.limit")
-                    .doc("The maximum number of delivery attempts for a record in this share" + " group, after which the record is archived.");
+                    .doc(
+                            "The maximum number of delivery attempts for a record in this share"
+                                    + " group, after which the record is archived.");
 
     public static final Setting<Integer> SHARE_PARTITION_MAX_RECORD_LOCKS =
             TABLE.intOf("share.partition.max.record.locks", 2000)
                     .atLeast(100)
                     .orFrom("group.share.partition.max.record.locks")
-                    .doc("The maximum number of records per partition that this share group" + " can have in flight.");
+                    .doc(
+                            "The maximum number of records per partition that this share group"
+                                    + " can have in flight.");
 
     public static final Setting<String> SHARE_AUTO_OFFSET_RESET =
             TABLE.stringOf("share.auto.offset.reset", "latest")
                     .within(new Bounds.ShareOffsetReset())
                     .doc(
-                            "Where this share group starts reading a partition that it has no" + " state for: latest, earliest, or by_duration: followed" + " by an ISO 8601 duration to go back.");
+                            "Where this share group starts reading a partition that it has no"
+                                    + " state for: latest, earliest, or by_duration: followed"
+                                    + " by an ISO 8601 duration to go back.");
 
     public static final Setting<String> SHARE_ISOLATION_LEVEL =
             TABLE.stringOf("share.isolation.level", "read_uncommitted")
                     .oneOf("read_committed", "read_uncommitted")
-                    .doc("Whether this share group sees all records (read_uncommitted) or" + " skips those of open and aborted transactions" + " (read_committed).");
+                    .doc(
+                            "Whether this share group sees all records (read_uncommitted) or"
+                                    + " skips those of open and aborted transactions"
+                                    + " (read_committed).");
 
     public static final Setting<Boolean> SHARE_RENEW_ACKNOWLEDGE_ENABLE =
             TABLE.booleanOf("share.renew.acknowledge.enable", true)
-                    .doc("Whether members of this share group may renew the lock on an" + " acquired record.");
+                    .doc(
+                            "Whether members of this share group may renew the lock on an"
+                                    + " acquired record.");
 
     public static final Setting<Integer> SHARE_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("share.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.share.assignment.interval.ms")
-                    .doc("The minimum time between two assignment computations for this" + " share group.");
+                    .doc(
+                            "The minimum time between two assignment computations for this"
+                                    + " share group.");
 
     public static final Setting<Integer> STREAMS_SESSION_TIMEOUT_MS =
             TABLE.intOf("streams.session.timeout.ms", 45_000)
@@ -93,34 +118,43 @@ public final class GroupOverrideSettings {
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.streams.session.timeout.ms")
                     .doc(
-                            "How long a member of this streams group may go without a heartbeat" + " before it is removed.");
+                            "How long a member of this streams group may go without a heartbeat"
+                                    + " before it is removed.");
 
     public static final Setting<Integer> STREAMS_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("streams.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.streams.heartbeat.interval.ms")
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " this streams group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " this streams group.");
 
     public static final Setting<Integer> STREAMS_NUM_STANDBY_REPLICAS =
             TABLE.intOf("streams.num.standby.replicas", 0)
                     .atLeast(0)
                     .orFrom("group.streams.num.standby.replicas")
-                    .doc("The number of standby replicas for each stateful task of this" + " streams group.");
+                    .doc(
+                            "The number of standby replicas for each stateful task of this"
+                                    + " streams group.");
 
     public static final Setting<Integer> STREAMS_INITIAL_REBALANCE_DELAY_MS =
             TABLE.intOf("streams.initial.rebalance.delay.ms", 3000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.streams.initial.rebalance.delay.ms")
-                    .doc("How long the coordinator waits for more members before it computes" + " the first assignment of this streams group.");
+                    .doc(
+                            "How long the coordinator waits for more members before it computes"
+                                    + " the first assignment of this streams group.");
 
     public static final Setting<Integer> STREAMS_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("streams.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .orFrom("group.streams.assignment.interval.ms")
-                    .doc("The minimum time between two assignment computations for this" + " streams group.");
+                    .doc(
+                            "The minimum time between two assignment computations for this"
+                                    + " streams group.");
 
     private GroupOverrideSettings() {}
 }

@@ -13,7 +13,9 @@ public final class GroupSettings {
     public static final Setting<List<String>> GROUP_COORDINATOR_REBALANCE_PROTOCOLS =
             TABLE.listOf("group.coordinator.rebalance.protocols", "classic", "consumer", "streams")
                     .distinctNonEmpty("consumer", "classic", "share", "streams")
-                    .doc("The group protocols that the coordinator enables. The list must" + " include classic.");
+                    .doc(
+                            "The group protocols that the coordinator enables. The list must"
+                                    + " include classic.");
 
     public static final Setting<Integer> GROUP_COORDINATOR_THREADS =
             TABLE.intOf("group.coordinator.threads", 4)
@@ -26,7 +28,8 @@ public final class GroupSettings {
                     .atLeast(1)
                     .high()
                     .doc(
-                            "The number of threads for slow group coordinator work, such as" + " resolving regular expression subscriptions.");
+                            "The number of threads for slow group coordinator work, such as"
+                                    + " resolving regular expression subscriptions.");
 
     public static final Setting<Integer> GROUP_COORDINATOR_APPEND_LINGER_MS =
             TABLE.intOf("group.coordinator.append.linger.ms", -1)
@@ -34,7 +37,8 @@ public final class GroupSettings {
                     .in(Unit.MILLISECONDS)
                     .notYet()
                     .doc(
-                            "How long the group coordinator batches records before it writes" + " them; -1 adapts the wait to the load.");
+                            "How long the group coordinator batches records before it writes"
+                                    + " them; -1 adapts the wait to the load.");
 
     public static final Setting<Integer> GROUP_COORDINATOR_CACHED_BUFFER_MAX_BYTES =
             TABLE.intOf("group.coordinator.cached.buffer.max.bytes", 1_048_588)
@@ -42,23 +46,30 @@ public final class GroupSettings {
                     .in(Unit.BYTES)
                     .clusterWide()
                     .notYet()
-                    .doc("The size of the largest write buffer that the group coordinator" + " keeps for reuse.");
+                    .doc(
+                            "The size of the largest write buffer that the group coordinator"
+                                    + " keeps for reuse.");
 
     public static final Setting<Integer> GROUP_MIN_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.min.session.timeout.ms", 6000)
                     .in(Unit.MILLISECONDS)
-                    .doc("The shortest session timeout that a member of a classic group may" + " request.");
+                    .doc(
+                            "The shortest session timeout that a member of a classic group may"
+                                    + " request.");
 
     public static final Setting<Integer> GROUP_MAX_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.max.session.timeout.ms", 1_800_000)
                     .in(Unit.MILLISECONDS)
-                    .doc("The longest session timeout that a member of a classic group may" + " request.");
+                    .doc(
+                            "The longest session timeout that a member of a classic group may"
+                                    + " request.");
 
     public static final Setting<Integer> GROUP_INITIAL_REBALANCE_DELAY_MS =
             TABLE.intOf("group.initial.rebalance.delay.ms", 3000)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "How long the coordinator waits for more members before the first" + " rebalance of an empty classic group.");
+                            "How long the coordinator waits for more members before the first"
+                                    + " rebalance of an empty classic group.");
 
     public static final Setting<Integer> GROUP_MAX_SIZE =
             TABLE.intOf("group.max.size", Integer.MAX_VALUE)
@@ -69,7 +80,9 @@ public final class GroupSettings {
             TABLE.intOf("group.consumer.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("How long a member of a consumer group may go without a heartbeat" + " before it is removed.");
+                    .doc(
+                            "How long a member of a consumer group may go without a heartbeat"
+                                    + " before it is removed.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MIN_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.consumer.min.session.timeout.ms", 45_000)
@@ -87,21 +100,21 @@ public final class GroupSettings {
             TABLE.intOf("group.consumer.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " a consumer group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " a consumer group.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MIN_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.consumer.min.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The lower bound for the heartbeat interval of a consumer group.");
+                    .doc("The lower bound for the heartbeat interval of a consumer group.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MAX_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.consumer.max.heartbeat.interval.ms", 15_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The upper bound for the heartbeat interval of a consumer group.");
+                    .doc("The upper bound for the heartbeat interval of a consumer group.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MAX_SIZE =
             TABLE.intOf("group.consumer.max.size", Integer.MAX_VALUE)
@@ -112,34 +125,38 @@ public final class GroupSettings {
             TABLE.listOf("group.consumer.assignors", "uniform", "range")
                     .distinctNonEmpty()
                     .doc(
-                            "The server-side assignors available to consumer groups: uniform," + " range or the names of custom classes. The first is the" + " default.");
+                            "The server-side assignors available to consumer groups: uniform,"
+                                    + " range or the names of custom classes. The first is the"
+                                    + " default.");
 
     public static final Setting<Integer> GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.consumer.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .doc("The minimum time between two assignment computations for a" + " consumer group.");
+                    .doc(
+                            "The minimum time between two assignment computations for a"
+                                    + " consumer group.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MIN_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.consumer.min.assignment.interval.ms", 0)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The lower bound for the assignment interval of a consumer group.");
+                    .doc("The lower bound for the assignment interval of a consumer group.");
 
     public static final Setting<Integer> GROUP_CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.consumer.max.assignment.interval.ms", 15_000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The upper bound for the assignment interval of a consumer group.");
+                    .doc("The upper bound for the assignment interval of a consumer group.");
 
     public static final Setting<String> GROUP_CONSUMER_MIGRATION_POLICY =
             TABLE.stringOf("group.consumer.migration.policy", "bidirectional")
                     .oneOfInAnyCase("BIDIRECTIONAL", "DISABLED", "DOWNGRADE", "UPGRADE")
                     .doc(
-                            "The directions in which a group with members may convert between" + " the classic and consumer protocols. UPGRADE is from" + " classic to consumer, and DOWNGRADE is the reverse.");
+                            "The directions in which a group with members may convert between"
+                                    + " the classic and consumer protocols. UPGRADE is from"
+                                    + " classic to consumer, and DOWNGRADE is the reverse.");
 
     public static final Setting<Integer> GROUP_CONSUMER_REGEX_REFRESH_INTERVAL_MS =
             TABLE.intOf("group.consumer.regex.refresh.interval.ms", 600_000)

@@ -42,21 +42,27 @@ public final class MetricSettings {
             TABLE.listOf("kafka.metrics.reporters")
                     .distinct()
                     .low()
-                    .doc("The KafkaMetricsReporter classes that report the broker's Yammer" + " metrics.");
+                    .doc(
+                            "The KafkaMetricsReporter classes that report the broker's Yammer"
+                                    + " metrics.");
 
     public static final Setting<Integer> KAFKA_METRICS_POLLING_INTERVAL_SECS =
             TABLE.intOf("kafka.metrics.polling.interval.secs", 10)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .doc("How often the reporters in kafka.metrics.reporters poll the" + " metrics.");
+                    .doc(
+                            "How often the reporters in kafka.metrics.reporters poll the"
+                                    + " metrics.");
 
     public static final Setting<Integer> TELEMETRY_MAX_BYTES =
             TABLE.intOf("telemetry.max.bytes", 1024 * 1024)
                     .atLeast(1)
                     .in(Unit.BYTES)
                     .low()
-                    .doc("The maximum size of the metrics that a client may push in one" + " request.");
+                    .doc(
+                            "The maximum size of the metrics that a client may push in one"
+                                    + " request.");
 
     private MetricSettings() {}
 }

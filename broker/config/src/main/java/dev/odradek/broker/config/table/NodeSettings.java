@@ -16,7 +16,8 @@ public final class NodeSettings {
                     .atLeast(0)
                     .high()
                     .doc(
-                            "The ID of this node, which must be unique among all brokers and" + " controllers in the cluster.");
+                            "The ID of this node, which must be unique among all brokers and"
+                                    + " controllers in the cluster.");
 
     public static final Setting<Integer> BROKER_ID =
             TABLE.intOf("broker.id", -1)
@@ -27,12 +28,16 @@ public final class NodeSettings {
             TABLE.requiredList("process.roles")
                     .distinctNonEmpty("broker", "controller")
                     .high()
-                    .doc("The roles of this node: broker, controller, or both in one" + " process.");
+                    .doc(
+                            "The roles of this node: broker, controller, or both in one"
+                                    + " process.");
 
     public static final Setting<@Nullable String> BROKER_RACK =
             TABLE.stringOrNull("broker.rack")
                     .doc(
-                            "The rack or availability zone of this broker. Replicas are spread" + " across racks, and consumers can fetch from a replica in" + " their own rack.");
+                            "The rack or availability zone of this broker. Replicas are spread"
+                                    + " across racks, and consumers can fetch from a replica in"
+                                    + " their own rack.");
 
     public static final Setting<Integer> BROKER_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("broker.heartbeat.interval.ms", 2000)
@@ -43,17 +48,22 @@ public final class NodeSettings {
             TABLE.intOf("broker.session.timeout.ms", 9000)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "How long a broker may go without a heartbeat before the controller" + " fences it.");
+                            "How long a broker may go without a heartbeat before the controller"
+                                    + " fences it.");
 
     public static final Setting<Integer> INITIAL_BROKER_REGISTRATION_TIMEOUT_MS =
             TABLE.intOf("initial.broker.registration.timeout.ms", 60_000)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "How long a starting broker tries to register with the controller" + " before its startup fails.");
+                            "How long a starting broker tries to register with the controller"
+                                    + " before its startup fails.");
 
     public static final Setting<Boolean> CONTROLLED_SHUTDOWN_ENABLE =
             TABLE.booleanOf("controlled.shutdown.enable", true)
-                    .doc("Whether the broker moves partition leadership to other replicas" + " before it shuts down, so that the partitions stay" + " available.");
+                    .doc(
+                            "Whether the broker moves partition leadership to other replicas"
+                                    + " before it shuts down, so that the partitions stay"
+                                    + " available.");
 
     public static final Setting<Integer> BACKGROUND_THREADS =
             TABLE.intOf("background.threads", 10)
@@ -61,7 +71,9 @@ public final class NodeSettings {
                     .clusterWide()
                     .high()
                     .notYet()
-                    .doc("The number of threads for background tasks, such as deleting files" + " and expiring state.");
+                    .doc(
+                            "The number of threads for background tasks, such as deleting files"
+                                    + " and expiring state.");
 
     public static final Setting<Integer> NUM_IO_THREADS =
             TABLE.intOf("num.io.threads", 8)
@@ -70,14 +82,17 @@ public final class NodeSettings {
                     .atStart()
                     .high()
                     .doc(
-                            "The number of event loops added to run request handlers, up to one" + " per processor in total. It also sizes the worker pools" + " for blocking and CPU-intensive request work.");
+                            "The number of event loops added to run request handlers, up to one"
+                                    + " per processor in total. It also sizes the worker pools"
+                                    + " for blocking and CPU-intensive request work.");
 
     public static final Setting<Integer> REQUEST_TIMEOUT_MS =
             TABLE.intOf("request.timeout.ms", 30_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
-                            "How long this node waits for a response from another node before" + " it retries or fails the request.");
+                            "How long this node waits for a response from another node before"
+                                    + " it retries or fails the request.");
 
     public static final Setting<List<String>> CONFIG_PROVIDERS =
             TABLE.listOf("config.providers")
@@ -85,7 +100,10 @@ public final class NodeSettings {
                     .clusterWide()
                     .low()
                     .doc(
-                            "The names of the config providers that resolve" + " ${provider:path:key} variables in static and dynamic" + " broker settings. Each needs its class in" + " config.providers.NAME.class.");
+                            "The names of the config providers that resolve"
+                                    + " ${provider:path:key} variables in static and dynamic"
+                                    + " broker settings. Each needs its class in"
+                                    + " config.providers.NAME.class.");
 
     public static final Setting<Long> SERVER_MAX_STARTUP_TIME_MS =
             TABLE.longOf("server.max.startup.time.ms", Long.MAX_VALUE)
@@ -99,20 +117,25 @@ public final class NodeSettings {
                     .high()
                     .internal()
                     .notYet()
-                    .doc("Whether API versions that are not yet stable are served. For" + " development only.");
+                    .doc(
+                            "Whether API versions that are not yet stable are served. For"
+                                    + " development only.");
 
     public static final Setting<Boolean> UNSTABLE_FEATURE_VERSIONS_ENABLE =
             TABLE.booleanOf("unstable.feature.versions.enable", false)
                     .high()
                     .internal()
-                    .doc("Whether feature levels that are not yet stable are allowed. For" + " development only.");
+                    .doc(
+                            "Whether feature levels that are not yet stable are allowed. For"
+                                    + " development only.");
 
     public static final Setting<@Nullable List<String>> EARLY_START_LISTENERS =
             TABLE.listOrNull("early.start.listeners")
                     .distinct()
                     .high()
                     .doc(
-                            "The listeners that accept requests before the authorizer is ready." + " If not set, only the controller listeners do.");
+                            "The listeners that accept requests before the authorizer is ready."
+                                    + " If not set, only the controller listeners do.");
 
     public static final Setting<Boolean> DELETE_TOPIC_ENABLE =
             TABLE.booleanOf("delete.topic.enable", true)
@@ -123,13 +146,17 @@ public final class NodeSettings {
             TABLE.classOrNull("create.topic.policy.class.name")
                     .low()
                     .forControllers()
-                    .doc("The CreateTopicPolicy class that validates topic creation requests" + " and can reject them.");
+                    .doc(
+                            "The CreateTopicPolicy class that validates topic creation requests"
+                                    + " and can reject them.");
 
     public static final Setting<@Nullable String> ALTER_CONFIG_POLICY_CLASS_NAME =
             TABLE.classOrNull("alter.config.policy.class.name")
                     .low()
                     .forControllers()
-                    .doc("The AlterConfigPolicy class that validates configuration changes" + " and can reject them.");
+                    .doc(
+                            "The AlterConfigPolicy class that validates configuration changes"
+                                    + " and can reject them.");
 
     public static final Setting<Long> CONTROLLER_PERFORMANCE_SAMPLE_PERIOD_MS =
             TABLE.longOf("controller.performance.sample.period.ms", 60_000)
@@ -137,7 +164,9 @@ public final class NodeSettings {
                     .in(Unit.MILLISECONDS)
                     .internal()
                     .notYet()
-                    .doc("How often the controller summarizes the processing times of its" + " events.");
+                    .doc(
+                            "How often the controller summarizes the processing times of its"
+                                    + " events.");
 
     public static final Setting<Long> CONTROLLER_PERFORMANCE_ALWAYS_LOG_THRESHOLD_MS =
             TABLE.longOf("controller.performance.always.log.threshold.ms", 2000)
@@ -145,7 +174,9 @@ public final class NodeSettings {
                     .in(Unit.MILLISECONDS)
                     .internal()
                     .notYet()
-                    .doc("The processing time above which a controller event is logged" + " immediately.");
+                    .doc(
+                            "The processing time above which a controller event is logged"
+                                    + " immediately.");
 
     private NodeSettings() {}
 }

@@ -18,33 +18,47 @@ public final class OwnSettings {
                     .in(Unit.MILLISECONDS)
                     .internal()
                     .doc(
-                            "The time within which appended records are flushed to disk, and" + " therefore roughly how much data a power failure can" + " lose; 0 leaves flushing to the operating system. If not" + " set, the window grows to as much as 30 seconds while" + " flushing is expensive.");
+                            "The time within which appended records are flushed to disk, and"
+                                    + " therefore roughly how much data a power failure can"
+                                    + " lose; 0 leaves flushing to the operating system. If not"
+                                    + " set, the window grows to as much as 30 seconds while"
+                                    + " flushing is expensive.");
 
     public static final Setting<Boolean> FLUSH_WINDOW_SLOWS_APPENDS =
             TABLE.booleanOf("odradek.flush.window.slows.appends", false)
                     .internal()
                     .doc(
-                            "Whether the flush window stays fixed and slows producers down" + " instead. While records have been unflushed for more" + " than twice the window, acknowledgements wait for the" + " flush.");
+                            "Whether the flush window stays fixed and slows producers down"
+                                    + " instead. While records have been unflushed for more"
+                                    + " than twice the window, acknowledgements wait for the"
+                                    + " flush.");
 
     public static final Setting<Boolean> RECOVERY_TRUSTS_PAGE_CACHE =
             TABLE.booleanOf("odradek.recovery.trusts.page.cache", true)
                     .internal()
                     .doc(
-                            "Whether recovery checks only the end of each log when the process" + " crashed but the machine was not rebooted and the disk" + " was not remounted. If false, it checks everything" + " written since the last flush.");
+                            "Whether recovery checks only the end of each log when the process"
+                                    + " crashed but the machine was not rebooted and the disk"
+                                    + " was not remounted. If false, it checks everything"
+                                    + " written since the last flush.");
 
     public static final Setting<Integer> OPEN_FILES_MAX =
             TABLE.intOf("odradek.open.files.max", 0)
                     .atLeast(0)
                     .internal()
                     .doc(
-                            "The maximum number of idle log files that are kept open. With 0," + " the limit is about half of the file descriptor limit" + " (ulimit -n), or less with a small heap.");
+                            "The maximum number of idle log files that are kept open. With 0,"
+                                    + " the limit is about half of the file descriptor limit"
+                                    + " (ulimit -n), or less with a small heap.");
 
     public static final Setting<Boolean> PRODUCE_RECORDS_CHECKED =
             TABLE.booleanOf("odradek.produce.records.checked", true)
                     .clusterWide()
                     .internal()
                     .doc(
-                            "Whether the broker validates the individual records of produced" + " batches, as Kafka does. If false, it checks only the" + " header and CRC of each batch and decompresses nothing.");
+                            "Whether the broker validates the individual records of produced"
+                                    + " batches, as Kafka does. If false, it checks only the"
+                                    + " header and CRC of each batch and decompresses nothing.");
 
     public static final Setting<Long> SLOW_REQUEST_MS =
             TABLE.longOf("odradek.slow.request.ms", 1_000)
@@ -53,25 +67,31 @@ public final class OwnSettings {
                     .clusterWide()
                     .internal()
                     .doc(
-                            "The duration above which a request is logged as slow, with a" + " breakdown of its time. Only a few are logged per" + " minute; 0 disables the log.");
+                            "The duration above which a request is logged as slow, with a"
+                                    + " breakdown of its time. Only a few are logged per"
+                                    + " minute; 0 disables the log.");
 
     public static final Setting<Integer> HTTP_PORT =
             TABLE.intOf("odradek.http.port", -1)
                     .between(-1, 65535)
                     .internal()
                     .doc(
-                            "The HTTP port for Prometheus metrics, health checks and the" + " console; 0 picks a free port, and -1 disables it.");
+                            "The HTTP port for Prometheus metrics, health checks and the"
+                                    + " console; 0 picks a free port, and -1 disables it.");
 
     public static final Setting<String> HTTP_HOST =
             TABLE.stringOf("odradek.http.host", "127.0.0.1")
                     .internal()
-                    .doc("The address that the HTTP port binds to. An empty value binds all" + " interfaces.");
+                    .doc(
+                            "The address that the HTTP port binds to. An empty value binds all"
+                                    + " interfaces.");
 
     public static final Setting<@Nullable String> HTTP_TLS_LISTENER =
             TABLE.stringOrNull("odradek.http.tls.listener")
                     .internal()
                     .doc(
-                            "The name of the SSL or SASL_SSL listener whose TLS settings the" + " HTTP port uses to serve HTTPS.");
+                            "The name of the SSL or SASL_SSL listener whose TLS settings the"
+                                    + " HTTP port uses to serve HTTPS.");
 
     public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
             TABLE.listOf("odradek.http.allowed.hosts")
@@ -82,13 +102,19 @@ public final class OwnSettings {
             TABLE.listOf("odradek.http.trusted.proxies")
                     .internal()
                     .doc(
-                            "The IP addresses or CIDR blocks of proxies whose X-Forwarded-For" + " and X-Forwarded-Proto headers are trusted.");
+                            "The IP addresses or CIDR blocks of proxies whose X-Forwarded-For"
+                                    + " and X-Forwarded-Proto headers are trusted.");
 
     public static final Setting<String> HTTP_CONSOLE_ANONYMOUS =
             TABLE.stringOf("odradek.http.console.anonymous", "auto")
                     .oneOf("auto", "true", "false")
                     .internal()
-                    .doc("Whether a browser on this machine may use the console without" + " logging in, if there is no authorizer. The value true" + " requires at least one broker listener without" + " authentication; auto requires that no broker listener" + " authenticates and that no proxy is trusted.");
+                    .doc(
+                            "Whether a browser on this machine may use the console without"
+                                    + " logging in, if there is no authorizer. The value true"
+                                    + " requires at least one broker listener without"
+                                    + " authentication; auto requires that no broker listener"
+                                    + " authenticates and that no proxy is trusted.");
 
     private OwnSettings() {}
 }

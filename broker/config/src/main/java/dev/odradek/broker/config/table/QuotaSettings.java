@@ -14,21 +14,28 @@ public final class QuotaSettings {
             TABLE.intOf("quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .doc("The number of windows over which a client's request processing" + " time is measured for quotas.");
+                    .doc(
+                            "The number of windows over which a client's request processing"
+                                    + " time is measured for quotas.");
 
     public static final Setting<Integer> QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("quota.window.size.seconds", 1)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .doc("The length of one client quota window. A client with a byte rate" + " quota may transfer one window's worth of data in a" + " burst.");
+                    .doc(
+                            "The length of one client quota window. A client with a byte rate"
+                                    + " quota may transfer one window's worth of data in a"
+                                    + " burst.");
 
     public static final Setting<Integer> REPLICATION_QUOTA_WINDOW_NUM =
             TABLE.intOf("replication.quota.window.num", 11)
                     .atLeast(1)
                     .low()
                     .notYet()
-                    .doc("The number of windows over which replication throttle rates are" + " measured.");
+                    .doc(
+                            "The number of windows over which replication throttle rates are"
+                                    + " measured.");
 
     public static final Setting<Integer> REPLICATION_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("replication.quota.window.size.seconds", 1)
@@ -43,7 +50,9 @@ public final class QuotaSettings {
                     .atLeast(1)
                     .low()
                     .notYet()
-                    .doc("The number of windows over which the rate of replica moves between" + " log directories is measured.");
+                    .doc(
+                            "The number of windows over which the rate of replica moves between"
+                                    + " log directories is measured.");
 
     public static final Setting<Integer> ALTER_LOG_DIRS_REPLICATION_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("alter.log.dirs.replication.quota.window.size.seconds", 1)
@@ -51,13 +60,17 @@ public final class QuotaSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .notYet()
-                    .doc("The length of one window for the rate of replica moves between log" + " directories.");
+                    .doc(
+                            "The length of one window for the rate of replica moves between log"
+                                    + " directories.");
 
     public static final Setting<Integer> CONTROLLER_QUOTA_WINDOW_NUM =
             TABLE.intOf("controller.quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .doc("The number of windows over which controller mutation quotas are" + " measured.");
+                    .doc(
+                            "The number of windows over which controller mutation quotas are"
+                                    + " measured.");
 
     public static final Setting<Integer> CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("controller.quota.window.size.seconds", 1)
@@ -69,7 +82,9 @@ public final class QuotaSettings {
     public static final Setting<@Nullable String> CLIENT_QUOTA_CALLBACK_CLASS =
             TABLE.classOrNull("client.quota.callback.class")
                     .low()
-                    .doc("The ClientQuotaCallback class that determines the quotas of each" + " client.");
+                    .doc(
+                            "The ClientQuotaCallback class that determines the quotas of each"
+                                    + " client.");
 
     private QuotaSettings() {}
 }

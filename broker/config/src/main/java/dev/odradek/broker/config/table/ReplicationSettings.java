@@ -18,14 +18,17 @@ public final class ReplicationSettings {
             TABLE.longOf("replica.lag.time.max.ms", 30_000)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("How long a follower may go without catching up to the leader" + " before it is removed from the ISR.");
+                    .doc(
+                            "How long a follower may go without catching up to the leader"
+                                    + " before it is removed from the ISR.");
 
     public static final Setting<Integer> REPLICA_SOCKET_TIMEOUT_MS =
             TABLE.intOf("replica.socket.timeout.ms", 30_000)
                     .in(Unit.MILLISECONDS)
                     .high()
                     .doc(
-                            "How long a follower waits for a response from its leader. It must" + " be at least replica.fetch.wait.max.ms.");
+                            "How long a follower waits for a response from its leader. It must"
+                                    + " be at least replica.fetch.wait.max.ms.");
 
     public static final Setting<Integer> REPLICA_SOCKET_RECEIVE_BUFFER_BYTES =
             TABLE.intOf("replica.socket.receive.buffer.bytes", 65_536)
@@ -33,20 +36,25 @@ public final class ReplicationSettings {
                     .high()
                     .notYet()
                     .doc(
-                            "The socket receive buffer size for a follower's connection to its" + " leader; -1 uses the operating system's default.");
+                            "The socket receive buffer size for a follower's connection to its"
+                                    + " leader; -1 uses the operating system's default.");
 
     public static final Setting<Integer> REPLICA_FETCH_MAX_BYTES =
             TABLE.intOf("replica.fetch.max.bytes", 1024 * 1024)
                     .atLeast(0)
                     .in(Unit.BYTES)
                     .doc(
-                            "The maximum amount of data that a follower requests per partition" + " in one fetch. A single larger batch is still returned," + " so that replication makes progress.");
+                            "The maximum amount of data that a follower requests per partition"
+                                    + " in one fetch. A single larger batch is still returned,"
+                                    + " so that replication makes progress.");
 
     public static final Setting<Integer> REPLICA_FETCH_WAIT_MAX_MS =
             TABLE.intOf("replica.fetch.wait.max.ms", 500)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("The maximum time that the leader holds a follower's fetch while it" + " waits for replica.fetch.min.bytes of data.");
+                    .doc(
+                            "The maximum time that the leader holds a follower's fetch while it"
+                                    + " waits for replica.fetch.min.bytes of data.");
 
     public static final Setting<Integer> REPLICA_FETCH_BACKOFF_MS =
             TABLE.intOf("replica.fetch.backoff.ms", 1000)
@@ -58,20 +66,26 @@ public final class ReplicationSettings {
             TABLE.intOf("replica.fetch.min.bytes", 1)
                     .in(Unit.BYTES)
                     .high()
-                    .doc("The minimum amount of data that a follower's fetch waits for, for" + " at most replica.fetch.wait.max.ms.");
+                    .doc(
+                            "The minimum amount of data that a follower's fetch waits for, for"
+                                    + " at most replica.fetch.wait.max.ms.");
 
     public static final Setting<Integer> REPLICA_FETCH_RESPONSE_MAX_BYTES =
             TABLE.intOf("replica.fetch.response.max.bytes", 10 * 1024 * 1024)
                     .atLeast(0)
                     .in(Unit.BYTES)
-                    .doc("The maximum amount of data that a follower requests in one fetch," + " across all partitions.");
+                    .doc(
+                            "The maximum amount of data that a follower requests in one fetch,"
+                                    + " across all partitions.");
 
     public static final Setting<Integer> NUM_REPLICA_FETCHERS =
             TABLE.intOf("num.replica.fetchers", 1)
                     .atLeast(1)
                     .clusterWide()
                     .high()
-                    .doc("The number of fetchers that replicate in parallel from each source" + " broker.");
+                    .doc(
+                            "The number of fetchers that replicate in parallel from each source"
+                                    + " broker.");
 
     public static final Setting<Long> REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS =
             TABLE.longOf("replica.high.watermark.checkpoint.interval.ms", 5000)
@@ -82,41 +96,53 @@ public final class ReplicationSettings {
     public static final Setting<@Nullable String> REPLICA_SELECTOR_CLASS =
             TABLE.stringOrNull("replica.selector.class")
                     .doc(
-                            "The ReplicaSelector class that chooses the replica from which a" + " consumer fetches. If not set, consumers fetch from the" + " leader.");
+                            "The ReplicaSelector class that chooses the replica from which a"
+                                    + " consumer fetches. If not set, consumers fetch from the"
+                                    + " leader.");
 
     public static final Setting<Integer> FETCH_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("fetch.purgatory.purge.interval.requests", 1000)
                     .notYet()
-                    .doc("The number of completed fetch requests that may accumulate in the" + " purgatory before it is purged.");
+                    .doc(
+                            "The number of completed fetch requests that may accumulate in the"
+                                    + " purgatory before it is purged.");
 
     public static final Setting<Integer> PRODUCER_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("producer.purgatory.purge.interval.requests", 1000)
                     .notYet()
-                    .doc("The number of completed produce requests that may accumulate in" + " the purgatory before it is purged.");
+                    .doc(
+                            "The number of completed produce requests that may accumulate in"
+                                    + " the purgatory before it is purged.");
 
     public static final Setting<Integer> DELETE_RECORDS_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("delete.records.purgatory.purge.interval.requests", 1)
                     .notYet()
                     .doc(
-                            "The number of completed DeleteRecords requests that may accumulate" + " in the purgatory before it is purged.");
+                            "The number of completed DeleteRecords requests that may accumulate"
+                                    + " in the purgatory before it is purged.");
 
     public static final Setting<Integer> SHARE_FETCH_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("share.fetch.purgatory.purge.interval.requests", 1000)
                     .notYet()
                     .doc(
-                            "The number of completed share fetch requests that may accumulate" + " in the purgatory before it is purged.");
+                            "The number of completed share fetch requests that may accumulate"
+                                    + " in the purgatory before it is purged.");
 
     public static final Setting<Boolean> AUTO_LEADER_REBALANCE_ENABLE =
             TABLE.booleanOf("auto.leader.rebalance.enable", true)
                     .high()
-                    .doc("Whether the controller periodically moves partition leadership" + " back to the preferred replicas.");
+                    .doc(
+                            "Whether the controller periodically moves partition leadership"
+                                    + " back to the preferred replicas.");
 
     public static final Setting<Long> LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS =
             TABLE.longOf("leader.imbalance.check.interval.seconds", 300)
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .high()
-                    .doc("How often the controller checks for partitions that are not led by" + " their preferred replica.");
+                    .doc(
+                            "How often the controller checks for partitions that are not led by"
+                                    + " their preferred replica.");
 
     public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
             TABLE.booleanOf("unclean.leader.election.enable", false)
@@ -124,7 +150,9 @@ public final class ReplicationSettings {
                     .high()
                     .whenUnreadable(false)
                     .doc(
-                            "Whether a replica outside the ISR may be elected leader when no" + " in-sync replica is available. Such an election can lose" + " records.");
+                            "Whether a replica outside the ISR may be elected leader when no"
+                                    + " in-sync replica is available. Such an election can lose"
+                                    + " records.");
 
     public static final Setting<Long> UNCLEAN_LEADER_ELECTION_INTERVAL_MS =
             TABLE.longOf("unclean.leader.election.interval.ms", 300_000)
@@ -132,16 +160,22 @@ public final class ReplicationSettings {
                     .in(Unit.MILLISECONDS)
                     .internal()
                     .doc(
-                            "How often the controller looks for leaderless partitions that" + " allow unclean leader election.");
+                            "How often the controller looks for leaderless partitions that"
+                                    + " allow unclean leader election.");
 
     public static final Setting<@Nullable String> INTER_BROKER_LISTENER_NAME =
             TABLE.stringOrNull("inter.broker.listener.name")
-                    .doc("The name of the listener that brokers use to connect to each" + " other. Do not set it together with" + " security.inter.broker.protocol.");
+                    .doc(
+                            "The name of the listener that brokers use to connect to each"
+                                    + " other. Do not set it together with"
+                                    + " security.inter.broker.protocol.");
 
     public static final Setting<String> SECURITY_INTER_BROKER_PROTOCOL =
             TABLE.stringOf("security.inter.broker.protocol", "PLAINTEXT")
                     .oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
-                    .doc("The security protocol between brokers. Used only if" + " inter.broker.listener.name is not set.");
+                    .doc(
+                            "The security protocol between brokers. Used only if"
+                                    + " inter.broker.listener.name is not set.");
 
     public static final Setting<Integer> CONTROLLER_SOCKET_TIMEOUT_MS =
             TABLE.intOf("controller.socket.timeout.ms", 30_000)
@@ -154,7 +188,8 @@ public final class ReplicationSettings {
                     .clusterWide()
                     .notYet()
                     .doc(
-                            "Whether a new follower starts replicating at the last tiered" + " offset instead of the earliest offset.");
+                            "Whether a new follower starts replicating at the last tiered"
+                                    + " offset instead of the earliest offset.");
 
     private ReplicationSettings() {}
 }

@@ -35,18 +35,23 @@ public final class SaslSettings {
             TABLE.passwordOrNull("sasl.jaas.config")
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The JAAS login configuration of a listener. Set it with the prefix" + " listener.name.LISTENER.MECHANISM.");
+                    .doc(
+                            "The JAAS login configuration of a listener. Set it with the prefix"
+                                    + " listener.name.LISTENER.MECHANISM.");
 
     public static final Setting<@Nullable String> SASL_CLIENT_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.client.callback.handler.class")
                     .forSaslListeners()
-                    .doc("The AuthenticateCallbackHandler class for the SASL client, used" + " when this node connects to another node.");
+                    .doc(
+                            "The AuthenticateCallbackHandler class for the SASL client, used"
+                                    + " when this node connects to another node.");
 
     public static final Setting<@Nullable String> SASL_SERVER_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.server.callback.handler.class")
                     .forSaslListeners()
                     .doc(
-                            "The AuthenticateCallbackHandler class that verifies client" + " credentials. Set it per listener and mechanism.");
+                            "The AuthenticateCallbackHandler class that verifies client"
+                                    + " credentials. Set it per listener and mechanism.");
 
     public static final Setting<@Nullable String> SASL_LOGIN_CLASS =
             TABLE.classOrNull("sasl.login.class")
@@ -56,13 +61,18 @@ public final class SaslSettings {
     public static final Setting<@Nullable String> SASL_LOGIN_CALLBACK_HANDLER_CLASS =
             TABLE.classOrNull("sasl.login.callback.handler.class")
                     .forSaslListeners()
-                    .doc("The AuthenticateCallbackHandler class that is used during this" + " node's JAAS login, for example to retrieve an OAuth" + " token.");
+                    .doc(
+                            "The AuthenticateCallbackHandler class that is used during this"
+                                    + " node's JAAS login, for example to retrieve an OAuth"
+                                    + " token.");
 
     public static final Setting<Integer> SASL_SERVER_MAX_RECEIVE_SIZE =
             TABLE.intOf("sasl.server.max.receive.size", 524_288)
                     .in(Unit.BYTES)
                     .forSaslListeners()
-                    .doc("The maximum size of a message from a client that has not yet" + " authenticated.");
+                    .doc(
+                            "The maximum size of a message from a client that has not yet"
+                                    + " authenticated.");
 
     public static final Setting<@Nullable String> SASL_KERBEROS_SERVICE_NAME =
             TABLE.stringOrNull("sasl.kerberos.service.name")
@@ -80,13 +90,17 @@ public final class SaslSettings {
             TABLE.doubleOf("sasl.kerberos.ticket.renew.window.factor", 0.8)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The fraction of a Kerberos ticket's lifetime after which it is" + " renewed.");
+                    .doc(
+                            "The fraction of a Kerberos ticket's lifetime after which it is"
+                                    + " renewed.");
 
     public static final Setting<Double> SASL_KERBEROS_TICKET_RENEW_JITTER =
             TABLE.doubleOf("sasl.kerberos.ticket.renew.jitter", 0.05)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The maximum random fraction of the lifetime that is added to the" + " renewal time of a Kerberos ticket.");
+                    .doc(
+                            "The maximum random fraction of the lifetime that is added to the"
+                                    + " renewal time of a Kerberos ticket.");
 
     public static final Setting<Long> SASL_KERBEROS_MIN_TIME_BEFORE_RELOGIN =
             TABLE.longOf("sasl.kerberos.min.time.before.relogin", 60_000)
@@ -100,19 +114,25 @@ public final class SaslSettings {
                     .distinct()
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The rules that map Kerberos principal names to short user names." + " The first matching rule applies.");
+                    .doc(
+                            "The rules that map Kerberos principal names to short user names."
+                                    + " The first matching rule applies.");
 
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_FACTOR =
             TABLE.doubleOf("sasl.login.refresh.window.factor", 0.8)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The fraction of a login credential's lifetime after which it is" + " refreshed.");
+                    .doc(
+                            "The fraction of a login credential's lifetime after which it is"
+                                    + " refreshed.");
 
     public static final Setting<Double> SASL_LOGIN_REFRESH_WINDOW_JITTER =
             TABLE.doubleOf("sasl.login.refresh.window.jitter", 0.05)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The maximum random fraction of the lifetime that is added to the" + " refresh time of a login credential.");
+                    .doc(
+                            "The maximum random fraction of the lifetime that is added to the"
+                                    + " refresh time of a login credential.");
 
     public static final Setting<Short> SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS =
             TABLE.shortOf("sasl.login.refresh.min.period.seconds", 60)
@@ -126,7 +146,9 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .perBroker()
                     .forSaslListeners()
-                    .doc("The time that should remain before a login credential expires when" + " it is refreshed.");
+                    .doc(
+                            "The time that should remain before a login credential expires when"
+                                    + " it is refreshed.");
 
     public static final Setting<@Nullable Integer> SASL_LOGIN_CONNECT_TIMEOUT_MS =
             TABLE.intOrNull("sasl.login.connect.timeout.ms")
@@ -140,21 +162,27 @@ public final class SaslSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("The timeout for reading the OAuth provider's response during" + " login.");
+                    .doc(
+                            "The timeout for reading the OAuth provider's response during"
+                                    + " login.");
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MS =
             TABLE.longOf("sasl.login.retry.backoff.ms", 100)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("The initial backoff before a failed login at the OAuth provider is" + " retried.");
+                    .doc(
+                            "The initial backoff before a failed login at the OAuth provider is"
+                                    + " retried.");
 
     public static final Setting<Long> SASL_LOGIN_RETRY_BACKOFF_MAX_MS =
             TABLE.longOf("sasl.login.retry.backoff.max.ms", 10_000)
                     .in(Unit.MILLISECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("The maximum backoff before a failed login at the OAuth provider is" + " retried.");
+                    .doc(
+                            "The maximum backoff before a failed login at the OAuth provider is"
+                                    + " retried.");
 
     public static final Setting<String> SASL_OAUTHBEARER_SCOPE_CLAIM_NAME =
             TABLE.stringOf("sasl.oauthbearer.scope.claim.name", "scope")
@@ -171,12 +199,16 @@ public final class SaslSettings {
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL =
             TABLE.stringOrNull("sasl.oauthbearer.token.endpoint.url")
                     .forSaslListeners()
-                    .doc("The URL of the OAuth provider's token endpoint, from which this" + " node retrieves its access tokens.");
+                    .doc(
+                            "The URL of the OAuth provider's token endpoint, from which this"
+                                    + " node retrieves its access tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_JWKS_ENDPOINT_URL =
             TABLE.stringOrNull("sasl.oauthbearer.jwks.endpoint.url")
                     .forSaslListeners()
-                    .doc("The URL of the JSON Web Key Set (JWKS) whose keys verify token" + " signatures.");
+                    .doc(
+                            "The URL of the JSON Web Key Set (JWKS) whose keys verify token"
+                                    + " signatures.");
 
     public static final Setting<Long> SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS =
             TABLE.longOf("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000)
@@ -204,14 +236,18 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("The clock difference between the token issuer and the broker that" + " is tolerated when tokens are validated.");
+                    .doc(
+                            "The clock difference between the token issuer and the broker that"
+                                    + " is tolerated when tokens are validated.");
 
     public static final Setting<List<String>> SASL_OAUTHBEARER_EXPECTED_AUDIENCE =
             TABLE.listOf("sasl.oauthbearer.expected.audience")
                     .distinct()
                     .high()
                     .forSaslListeners()
-                    .doc("The accepted audiences. A token's aud claim must contain at least" + " one of them.");
+                    .doc(
+                            "The accepted audiences. A token's aud claim must contain at least"
+                                    + " one of them.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_EXPECTED_ISSUER =
             TABLE.stringOrNull("sasl.oauthbearer.expected.issuer")
@@ -241,19 +277,25 @@ public final class SaslSettings {
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_ID =
             TABLE.stringOrNull("sasl.oauthbearer.client.credentials.client.id")
                     .forSaslListeners()
-                    .doc("The client ID with which this node requests tokens through the" + " client credentials grant.");
+                    .doc(
+                            "The client ID with which this node requests tokens through the"
+                                    + " client credentials grant.");
 
     public static final Setting<@Nullable Password>
             SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET =
                     TABLE.passwordOrNull("sasl.oauthbearer.client.credentials.client.secret")
                             .forSaslListeners()
-                            .doc("The client secret with which this node requests tokens" + " through the client credentials grant.");
+                            .doc(
+                                    "The client secret with which this node requests tokens"
+                                            + " through the client credentials grant.");
 
     public static final Setting<String> SASL_OAUTHBEARER_ASSERTION_ALGORITHM =
             TABLE.stringOf("sasl.oauthbearer.assertion.algorithm", "RS256")
                     .oneOfInAnyCase("ES256", "RS256")
                     .forSaslListeners()
-                    .doc("The algorithm that signs the JWT assertions with which this node" + " requests tokens.");
+                    .doc(
+                            "The algorithm that signs the JWT assertions with which this node"
+                                    + " requests tokens.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_CLAIM_AUD =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.claim.aud")
@@ -276,7 +318,9 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long a generated JWT assertion remains valid; sets its exp" + " claim.");
+                    .doc(
+                            "How long a generated JWT assertion remains valid; sets its exp"
+                                    + " claim.");
 
     public static final Setting<Integer> SASL_OAUTHBEARER_ASSERTION_CLAIM_NBF_SECONDS =
             TABLE.intOf("sasl.oauthbearer.assertion.claim.nbf.seconds", 60)
@@ -284,7 +328,9 @@ public final class SaslSettings {
                     .in(Unit.SECONDS)
                     .low()
                     .forSaslListeners()
-                    .doc("How long before its creation a generated JWT assertion becomes" + " valid; sets its nbf claim.");
+                    .doc(
+                            "How long before its creation a generated JWT assertion becomes"
+                                    + " valid; sets its nbf claim.");
 
     public static final Setting<Boolean> SASL_OAUTHBEARER_ASSERTION_CLAIM_JTI_INCLUDE =
             TABLE.booleanOf("sasl.oauthbearer.assertion.claim.jti.include", false)
@@ -299,7 +345,9 @@ public final class SaslSettings {
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_TEMPLATE_FILE =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.template.file")
                     .forSaslListeners()
-                    .doc("The file that contains headers and claims to include in generated" + " JWT assertions.");
+                    .doc(
+                            "The file that contains headers and claims to include in generated"
+                                    + " JWT assertions.");
 
     public static final Setting<@Nullable String> SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE =
             TABLE.stringOrNull("sasl.oauthbearer.assertion.private.key.file")
@@ -310,7 +358,9 @@ public final class SaslSettings {
             SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE =
                     TABLE.passwordOrNull("sasl.oauthbearer.assertion.private.key.passphrase")
                             .forSaslListeners()
-                            .doc("The passphrase of the key in" + " sasl.oauthbearer.assertion.private.key.file.");
+                            .doc(
+                                    "The passphrase of the key in"
+                                            + " sasl.oauthbearer.assertion.private.key.file.");
 
     private SaslSettings() {}
 }

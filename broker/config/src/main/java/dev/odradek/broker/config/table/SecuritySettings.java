@@ -15,7 +15,8 @@ public final class SecuritySettings {
             TABLE.stringOf("authorizer.class.name", "")
                     .low()
                     .doc(
-                            "The Authorizer class that authorizes requests. If empty, all" + " requests are allowed.");
+                            "The Authorizer class that authorizes requests. If empty, all"
+                                    + " requests are allowed.");
 
     public static final Setting<String> PRINCIPAL_BUILDER_CLASS =
             TABLE.classOf(
@@ -23,16 +24,23 @@ public final class SecuritySettings {
                             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")
                     .perBroker()
                     .atStart()
-                    .doc("The KafkaPrincipalBuilder class that determines the principal of" + " each connection.");
+                    .doc(
+                            "The KafkaPrincipalBuilder class that determines the principal of"
+                                    + " each connection.");
 
     public static final Setting<@Nullable String> SECURITY_PROVIDERS =
             TABLE.stringOrNull("security.providers")
                     .low()
-                    .doc("The SecurityProviderCreator classes that register additional Java" + " security providers.");
+                    .doc(
+                            "The SecurityProviderCreator classes that register additional Java"
+                                    + " security providers.");
 
     public static final Setting<@Nullable Password> DELEGATION_TOKEN_SECRET_KEY =
             TABLE.passwordOrNull("delegation.token.secret.key")
-                    .doc("The secret key that signs delegation tokens. It must be the same" + " on all nodes; without it, delegation tokens are" + " disabled.");
+                    .doc(
+                            "The secret key that signs delegation tokens. It must be the same"
+                                    + " on all nodes; without it, delegation tokens are"
+                                    + " disabled.");
 
     public static final Setting<Long> DELEGATION_TOKEN_MAX_LIFETIME_MS =
             TABLE.longOf("delegation.token.max.lifetime.ms", 604_800_000)

@@ -14,7 +14,9 @@ public final class ShareGroupSettings {
             TABLE.intOf("group.share.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("How long a member of a share group may go without a heartbeat" + " before it is removed.");
+                    .doc(
+                            "How long a member of a share group may go without a heartbeat"
+                                    + " before it is removed.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.share.min.session.timeout.ms", 45_000)
@@ -32,7 +34,9 @@ public final class ShareGroupSettings {
             TABLE.intOf("group.share.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " a share group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " a share group.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.share.min.heartbeat.interval.ms", 5000)
@@ -54,14 +58,18 @@ public final class ShareGroupSettings {
     public static final Setting<List<String>> GROUP_SHARE_ASSIGNORS =
             TABLE.listOf("group.share.assignors", "simple")
                     .distinctNonEmpty()
-                    .doc("The assignor for share groups: simple or the name of a custom" + " class. The list must have exactly one entry.");
+                    .doc(
+                            "The assignor for share groups: simple or the name of a custom"
+                                    + " class. The list must have exactly one entry.");
 
     public static final Setting<Integer> GROUP_SHARE_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.share.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .doc("The minimum time between two assignment computations for a share" + " group.");
+                    .doc(
+                            "The minimum time between two assignment computations for a share"
+                                    + " group.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.share.min.assignment.interval.ms", 0)
@@ -81,12 +89,16 @@ public final class ShareGroupSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .doc("How long the coordinator waits before it retries initializing the" + " state of a share-partition.");
+                    .doc(
+                            "How long the coordinator waits before it retries initializing the"
+                                    + " state of a share-partition.");
 
     public static final Setting<Integer> GROUP_SHARE_DELIVERY_COUNT_LIMIT =
             TABLE.intOf("group.share.delivery.count.limit", 5)
                     .between(2, 10)
-                    .doc("The maximum number of delivery attempts for a record in a share" + " group, after which the record is archived.");
+                    .doc(
+                            "The maximum number of delivery attempts for a record in a share"
+                                    + " group, after which the record is archived.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_DELIVERY_COUNT_LIMIT =
             TABLE.intOf("group.share.min.delivery.count.limit", 2)
@@ -102,7 +114,9 @@ public final class ShareGroupSettings {
             TABLE.intOf("group.share.record.lock.duration.ms", 30_000)
                     .between(1000, 3_600_000)
                     .in(Unit.MILLISECONDS)
-                    .doc("How long a member of a share group holds the lock on an acquired" + " record before the record can be delivered again.");
+                    .doc(
+                            "How long a member of a share group holds the lock on an acquired"
+                                    + " record before the record can be delivered again.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_RECORD_LOCK_DURATION_MS =
             TABLE.intOf("group.share.min.record.lock.duration.ms", 15_000)
@@ -119,17 +133,23 @@ public final class ShareGroupSettings {
     public static final Setting<Integer> GROUP_SHARE_PARTITION_MAX_RECORD_LOCKS =
             TABLE.intOf("group.share.partition.max.record.locks", 2000)
                     .between(100, 10_000)
-                    .doc("The maximum number of records per partition that a share group can" + " have in flight.");
+                    .doc(
+                            "The maximum number of records per partition that a share group can"
+                                    + " have in flight.");
 
     public static final Setting<Integer> GROUP_SHARE_MIN_PARTITION_MAX_RECORD_LOCKS =
             TABLE.intOf("group.share.min.partition.max.record.locks", 100)
                     .between(100, 2000)
-                    .doc("The lower bound for a share group's limit on in-flight records per" + " partition.");
+                    .doc(
+                            "The lower bound for a share group's limit on in-flight records per"
+                                    + " partition.");
 
     public static final Setting<Integer> GROUP_SHARE_MAX_PARTITION_MAX_RECORD_LOCKS =
             TABLE.intOf("group.share.max.partition.max.record.locks", 4000)
                     .between(2000, 10_000)
-                    .doc("The upper bound for a share group's limit on in-flight records per" + " partition.");
+                    .doc(
+                            "The upper bound for a share group's limit on in-flight records per"
+                                    + " partition.");
 
     public static final Setting<Integer> GROUP_SHARE_MAX_SHARE_SESSIONS =
             TABLE.intOf("group.share.max.share.sessions", 2000)
@@ -148,7 +168,9 @@ public final class ShareGroupSettings {
             TABLE.intOf("share.coordinator.state.topic.num.partitions", 50)
                     .atLeast(1)
                     .high()
-                    .doc("The number of partitions of the share state topic. Do not change" + " it after the topic has been created.");
+                    .doc(
+                            "The number of partitions of the share state topic. Do not change"
+                                    + " it after the topic has been created.");
 
     public static final Setting<Short> SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR =
             TABLE.shortOf("share.coordinator.state.topic.replication.factor", 3)
@@ -173,7 +195,8 @@ public final class ShareGroupSettings {
             TABLE.intOf("share.coordinator.state.topic.compression.codec", 0)
                     .high()
                     .doc(
-                            "The compression codec of the share state topic, by ID: 0 none, 1" + " gzip, 2 snappy, 3 lz4, 4 zstd.");
+                            "The compression codec of the share state topic, by ID: 0 none, 1"
+                                    + " gzip, 2 snappy, 3 lz4, 4 zstd.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_PRUNE_INTERVAL_MS =
             TABLE.intOf("share.coordinator.state.topic.prune.interval.ms", 300_000)
@@ -181,13 +204,14 @@ public final class ShareGroupSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .doc(
-                            "How often obsolete records are deleted from the share state topic.");
+                    .doc("How often obsolete records are deleted from the share state topic.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_SNAPSHOT_UPDATE_RECORDS_PER_SNAPSHOT =
             TABLE.intOf("share.coordinator.snapshot.update.records.per.snapshot", 500)
                     .between(0, 500)
-                    .doc("The number of update records that are written for a" + " share-partition between two snapshots of its state.");
+                    .doc(
+                            "The number of update records that are written for a"
+                                    + " share-partition between two snapshots of its state.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_COLD_PARTITION_SNAPSHOT_INTERVAL_MS =
             TABLE.intOf("share.coordinator.cold.partition.snapshot.interval.ms", 300_000)
@@ -195,7 +219,9 @@ public final class ShareGroupSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .doc("How often a new snapshot is written for share-partitions whose" + " state has not changed.");
+                    .doc(
+                            "How often a new snapshot is written for share-partitions whose"
+                                    + " state has not changed.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_THREADS =
             TABLE.intOf("share.coordinator.threads", 1)
@@ -208,7 +234,8 @@ public final class ShareGroupSettings {
                     .in(Unit.MILLISECONDS)
                     .notYet()
                     .doc(
-                            "How long the share coordinator batches records before it writes" + " them; -1 adapts the wait to the load.");
+                            "How long the share coordinator batches records before it writes"
+                                    + " them; -1 adapts the wait to the load.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_LOAD_BUFFER_SIZE =
             TABLE.intOf("share.coordinator.load.buffer.size", 5 * 1024 * 1024)
@@ -216,14 +243,17 @@ public final class ShareGroupSettings {
                     .in(Unit.BYTES)
                     .high()
                     .doc(
-                            "The amount of data read at a time when the share coordinator loads" + " a partition of the share state topic.");
+                            "The amount of data read at a time when the share coordinator loads"
+                                    + " a partition of the share state topic.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_WRITE_TIMEOUT_MS =
             TABLE.intOf("share.coordinator.write.timeout.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("How long a write to the share state topic waits to be replicated" + " before it times out.");
+                    .doc(
+                            "How long a write to the share state topic waits to be replicated"
+                                    + " before it times out.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_CACHED_BUFFER_MAX_BYTES =
             TABLE.intOf("share.coordinator.cached.buffer.max.bytes", 1_048_588)
@@ -231,7 +261,9 @@ public final class ShareGroupSettings {
                     .in(Unit.BYTES)
                     .clusterWide()
                     .notYet()
-                    .doc("The size of the largest write buffer that the share coordinator" + " keeps for reuse.");
+                    .doc(
+                            "The size of the largest write buffer that the share coordinator"
+                                    + " keeps for reuse.");
 
     private ShareGroupSettings() {}
 }

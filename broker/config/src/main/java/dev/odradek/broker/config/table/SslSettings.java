@@ -21,7 +21,9 @@ public final class SslSettings {
             TABLE.stringOrNull("ssl.provider")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The Java security provider for TLS. If not set, the JVM's default" + " is used.");
+                    .doc(
+                            "The Java security provider for TLS. If not set, the JVM's default"
+                                    + " is used.");
 
     public static final Setting<List<String>> SSL_ENABLED_PROTOCOLS =
             TABLE.listOf("ssl.enabled.protocols", "TLSv1.2", "TLSv1.3")
@@ -35,7 +37,9 @@ public final class SslSettings {
                     .distinct()
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The cipher suites that connections may use. If empty, the JVM's" + " defaults apply.");
+                    .doc(
+                            "The cipher suites that connections may use. If empty, the JVM's"
+                                    + " defaults apply.");
 
     public static final Setting<String> SSL_KEYSTORE_TYPE =
             TABLE.stringOf("ssl.keystore.type", "JKS")
@@ -59,19 +63,25 @@ public final class SslSettings {
             TABLE.passwordOrNull("ssl.key.password")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The password of the private key in the key store or in" + " ssl.keystore.key.");
+                    .doc(
+                            "The password of the private key in the key store or in"
+                                    + " ssl.keystore.key.");
 
     public static final Setting<@Nullable Password> SSL_KEYSTORE_KEY =
             TABLE.passwordOrNull("ssl.keystore.key")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The private key in PEM format, as an alternative to a key store" + " file.");
+                    .doc(
+                            "The private key in PEM format, as an alternative to a key store"
+                                    + " file.");
 
     public static final Setting<@Nullable Password> SSL_KEYSTORE_CERTIFICATE_CHAIN =
             TABLE.passwordOrNull("ssl.keystore.certificate.chain")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The certificate chain in PEM format, as an alternative to a key" + " store file.");
+                    .doc(
+                            "The certificate chain in PEM format, as an alternative to a key"
+                                    + " store file.");
 
     public static final Setting<String> SSL_TRUSTSTORE_TYPE =
             TABLE.stringOf("ssl.truststore.type", "JKS")
@@ -95,7 +105,9 @@ public final class SslSettings {
             TABLE.passwordOrNull("ssl.truststore.certificates")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("The trusted certificates in PEM format, as an alternative to a" + " trust store file.");
+                    .doc(
+                            "The trusted certificates in PEM format, as an alternative to a"
+                                    + " trust store file.");
 
     public static final Setting<String> SSL_KEYMANAGER_ALGORITHM =
             TABLE.stringOf("ssl.keymanager.algorithm", "SunX509")
@@ -115,7 +127,9 @@ public final class SslSettings {
                     .low()
                     .forTlsListeners()
                     .doc(
-                            "The algorithm that verifies another node's host name against its" + " certificate. An empty value disables host name" + " verification.");
+                            "The algorithm that verifies another node's host name against its"
+                                    + " certificate. An empty value disables host name"
+                                    + " verification.");
 
     public static final Setting<@Nullable String> SSL_SECURE_RANDOM_IMPLEMENTATION =
             TABLE.stringOrNull("ssl.secure.random.implementation")
@@ -129,32 +143,42 @@ public final class SslSettings {
                     .oneOf("required", "requested", "none")
                     .perBroker()
                     .forTlsListeners()
-                    .doc("Whether a client certificate is mandatory (required), optional" + " (requested) or not requested at all (none).");
+                    .doc(
+                            "Whether a client certificate is mandatory (required), optional"
+                                    + " (requested) or not requested at all (none).");
 
     public static final Setting<String> SSL_PRINCIPAL_MAPPING_RULES =
             TABLE.stringOf("ssl.principal.mapping.rules", "DEFAULT")
                     .low()
                     .forTlsListeners()
-                    .doc("The rules that map the distinguished name of a client certificate" + " to a short user name. The first matching rule applies.");
+                    .doc(
+                            "The rules that map the distinguished name of a client certificate"
+                                    + " to a short user name. The first matching rule applies.");
 
     public static final Setting<@Nullable String> SSL_ENGINE_FACTORY_CLASS =
             TABLE.classOrNull("ssl.engine.factory.class")
                     .perBroker()
                     .low()
                     .forTlsListeners()
-                    .doc("The SslEngineFactory class that creates the TLS engines for" + " connections.");
+                    .doc(
+                            "The SslEngineFactory class that creates the TLS engines for"
+                                    + " connections.");
 
     public static final Setting<Boolean> SSL_ALLOW_DN_CHANGES =
             TABLE.booleanOf("ssl.allow.dn.changes", false)
                     .low()
                     .forTlsListeners()
-                    .doc("Whether a dynamic key store update may change the distinguished" + " name of the certificate.");
+                    .doc(
+                            "Whether a dynamic key store update may change the distinguished"
+                                    + " name of the certificate.");
 
     public static final Setting<Boolean> SSL_ALLOW_SAN_CHANGES =
             TABLE.booleanOf("ssl.allow.san.changes", false)
                     .low()
                     .forTlsListeners()
-                    .doc("Whether a dynamic key store update may change the subject" + " alternative names of the certificate.");
+                    .doc(
+                            "Whether a dynamic key store update may change the subject"
+                                    + " alternative names of the certificate.");
 
     private SslSettings() {}
 }

@@ -13,7 +13,9 @@ public final class StreamsGroupSettings {
             TABLE.intOf("group.streams.session.timeout.ms", 45_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("How long a member of a streams group may go without a heartbeat" + " before it is removed.");
+                    .doc(
+                            "How long a member of a streams group may go without a heartbeat"
+                                    + " before it is removed.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_SESSION_TIMEOUT_MS =
             TABLE.intOf("group.streams.min.session.timeout.ms", 45_000)
@@ -31,14 +33,15 @@ public final class StreamsGroupSettings {
             TABLE.intOf("group.streams.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc("The heartbeat interval that the coordinator assigns to members of" + " a streams group.");
+                    .doc(
+                            "The heartbeat interval that the coordinator assigns to members of"
+                                    + " a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.streams.min.heartbeat.interval.ms", 5000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The lower bound for the heartbeat interval of a streams group.");
+                    .doc("The lower bound for the heartbeat interval of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_HEARTBEAT_INTERVAL_MS =
             TABLE.intOf("group.streams.max.heartbeat.interval.ms", 15_000)
@@ -54,40 +57,45 @@ public final class StreamsGroupSettings {
     public static final Setting<Integer> GROUP_STREAMS_NUM_STANDBY_REPLICAS =
             TABLE.intOf("group.streams.num.standby.replicas", 0)
                     .atLeast(0)
-                    .doc("The number of standby replicas for each stateful task of a streams" + " group.");
+                    .doc(
+                            "The number of standby replicas for each stateful task of a streams"
+                                    + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_STANDBY_REPLICAS =
             TABLE.intOf("group.streams.max.standby.replicas", 2)
                     .atLeast(0)
-                    .doc("The upper bound for the number of standby replicas of a streams" + " group.");
+                    .doc(
+                            "The upper bound for the number of standby replicas of a streams"
+                                    + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS =
             TABLE.intOf("group.streams.initial.rebalance.delay.ms", 3000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .doc(
-                            "How long the coordinator waits for more members before it computes" + " the first assignment of an empty streams group.");
+                            "How long the coordinator waits for more members before it computes"
+                                    + " the first assignment of an empty streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.assignment.interval.ms", 1000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
-                    .doc("The minimum time between two assignment computations for a streams" + " group.");
+                    .doc(
+                            "The minimum time between two assignment computations for a streams"
+                                    + " group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MIN_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.min.assignment.interval.ms", 0)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The lower bound for the assignment interval of a streams group.");
+                    .doc("The lower bound for the assignment interval of a streams group.");
 
     public static final Setting<Integer> GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS =
             TABLE.intOf("group.streams.max.assignment.interval.ms", 15_000)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .doc(
-                            "The upper bound for the assignment interval of a streams group.");
+                    .doc("The upper bound for the assignment interval of a streams group.");
 
     private StreamsGroupSettings() {}
 }

@@ -19,7 +19,9 @@ public final class TieredStorageSettings {
             TABLE.stringOrNull("remote.log.storage.manager.class.name")
                     .nonEmpty()
                     .notYet()
-                    .doc("The RemoteStorageManager class that stores segments in remote" + " storage.");
+                    .doc(
+                            "The RemoteStorageManager class that stores segments in remote"
+                                    + " storage.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_STORAGE_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.storage.manager.class.path")
@@ -30,7 +32,9 @@ public final class TieredStorageSettings {
             TABLE.stringOf("remote.log.storage.manager.impl.prefix", "rsm.config.")
                     .nonEmpty()
                     .notYet()
-                    .doc("The prefix of the properties that are passed to the remote storage" + " manager.");
+                    .doc(
+                            "The prefix of the properties that are passed to the remote storage"
+                                    + " manager.");
 
     public static final Setting<String> REMOTE_LOG_METADATA_MANAGER_CLASS_NAME =
             TABLE.stringOf(
@@ -38,24 +42,32 @@ public final class TieredStorageSettings {
                             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager")
                     .nonEmpty()
                     .notYet()
-                    .doc("The RemoteLogMetadataManager class that tracks the segments in" + " remote storage.");
+                    .doc(
+                            "The RemoteLogMetadataManager class that tracks the segments in"
+                                    + " remote storage.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_CLASS_PATH =
             TABLE.stringOrNull("remote.log.metadata.manager.class.path")
                     .notYet()
-                    .doc("The class path from which the remote log metadata manager is" + " loaded.");
+                    .doc(
+                            "The class path from which the remote log metadata manager is"
+                                    + " loaded.");
 
     public static final Setting<String> REMOTE_LOG_METADATA_MANAGER_IMPL_PREFIX =
             TABLE.stringOf("remote.log.metadata.manager.impl.prefix", "rlmm.config.")
                     .nonEmpty()
                     .notYet()
-                    .doc("The prefix of the properties that are passed to the remote log" + " metadata manager.");
+                    .doc(
+                            "The prefix of the properties that are passed to the remote log"
+                                    + " metadata manager.");
 
     public static final Setting<@Nullable String> REMOTE_LOG_METADATA_MANAGER_LISTENER_NAME =
             TABLE.stringOrNull("remote.log.metadata.manager.listener.name")
                     .nonEmpty()
                     .notYet()
-                    .doc("The listener through which the remote log metadata manager" + " connects to brokers.");
+                    .doc(
+                            "The listener through which the remote log metadata manager"
+                                    + " connects to brokers.");
 
     public static final Setting<Integer> REMOTE_LOG_METADATA_CUSTOM_METADATA_MAX_BYTES =
             TABLE.intOf("remote.log.metadata.custom.metadata.max.bytes", 128)
@@ -63,7 +75,9 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES)
                     .low()
                     .notYet()
-                    .doc("The maximum size of the custom metadata that the remote storage" + " manager may attach to a segment.");
+                    .doc(
+                            "The maximum size of the custom metadata that the remote storage"
+                                    + " manager may attach to a segment.");
 
     public static final Setting<Long> REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES =
             TABLE.longOf("remote.log.index.file.cache.total.size.bytes", 1024 * 1024 * 1024)
@@ -72,7 +86,9 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .low()
                     .notYet()
-                    .doc("The disk space for caching index files that are fetched from" + " remote storage.");
+                    .doc(
+                            "The disk space for caching index files that are fetched from"
+                                    + " remote storage.");
 
     public static final Setting<Long> REMOTE_LOG_INDEX_FILE_CACHE_TTL_MS =
             TABLE.longOf("remote.log.index.file.cache.ttl.ms", 900_000)
@@ -108,7 +124,9 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .clusterWide()
                     .notYet()
-                    .doc("The number of threads that track the remote log state of follower" + " replicas.");
+                    .doc(
+                            "The number of threads that track the remote log state of follower"
+                                    + " replicas.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_TASK_INTERVAL_MS =
             TABLE.longOf("remote.log.manager.task.interval.ms", 30_000)
@@ -142,7 +160,9 @@ public final class TieredStorageSettings {
                     .low()
                     .internal()
                     .notYet()
-                    .doc("The fraction by which the backoff of remote log tasks is varied at" + " random.");
+                    .doc(
+                            "The fraction by which the backoff of remote log tasks is varied at"
+                                    + " random.");
 
     public static final Setting<Long> REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND =
             TABLE.longOf("remote.log.manager.copy.max.bytes.per.second", Long.MAX_VALUE)
@@ -171,13 +191,17 @@ public final class TieredStorageSettings {
                     .in(Unit.BYTES_PER_SECOND)
                     .clusterWide()
                     .notYet()
-                    .doc("The maximum rate at which a broker fetches data from remote" + " storage.");
+                    .doc(
+                            "The maximum rate at which a broker fetches data from remote"
+                                    + " storage.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FETCH_QUOTA_WINDOW_NUM =
             TABLE.intOf("remote.log.manager.fetch.quota.window.num", 11)
                     .atLeast(1)
                     .notYet()
-                    .doc("The number of windows over which the remote fetch rate is" + " measured.");
+                    .doc(
+                            "The number of windows over which the remote fetch rate is"
+                                    + " measured.");
 
     public static final Setting<Integer> REMOTE_LOG_MANAGER_FETCH_QUOTA_WINDOW_SIZE_SECONDS =
             TABLE.intOf("remote.log.manager.fetch.quota.window.size.seconds", 1)
@@ -198,7 +222,8 @@ public final class TieredStorageSettings {
                     .atLeast(1)
                     .notYet()
                     .doc(
-                            "The maximum number of queued remote reads. Further fetches from" + " remote storage fail with an error.");
+                            "The maximum number of queued remote reads. Further fetches from"
+                                    + " remote storage fail with an error.");
 
     public static final Setting<Integer> REMOTE_FETCH_MAX_WAIT_MS =
             TABLE.intOf("remote.fetch.max.wait.ms", 500)
@@ -214,7 +239,9 @@ public final class TieredStorageSettings {
                     .in(Unit.MILLISECONDS)
                     .clusterWide()
                     .notYet()
-                    .doc("The maximum time that a ListOffsets request waits for data from" + " remote storage.");
+                    .doc(
+                            "The maximum time that a ListOffsets request waits for data from"
+                                    + " remote storage.");
 
     public static final Setting<Long> LOG_LOCAL_RETENTION_MS =
             TABLE.longOf("log.local.retention.ms", -2)
@@ -223,7 +250,8 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .notYet()
                     .doc(
-                            "How long segments that were copied to remote storage are also" + " retained locally; -2 uses log.retention.ms.");
+                            "How long segments that were copied to remote storage are also"
+                                    + " retained locally; -2 uses log.retention.ms.");
 
     public static final Setting<Long> LOG_LOCAL_RETENTION_BYTES =
             TABLE.longOf("log.local.retention.bytes", -2)
@@ -232,7 +260,9 @@ public final class TieredStorageSettings {
                     .clusterWide()
                     .notYet()
                     .doc(
-                            "The local size of a partition above which segments that were" + " copied to remote storage are deleted locally; -2 uses" + " log.retention.bytes.");
+                            "The local size of a partition above which segments that were"
+                                    + " copied to remote storage are deleted locally; -2 uses"
+                                    + " log.retention.bytes.");
 
     private TieredStorageSettings() {}
 }

@@ -20,7 +20,9 @@ public final class TransactionSettings {
             TABLE.intOf("transaction.state.log.num.partitions", 50)
                     .atLeast(1)
                     .high()
-                    .doc("The number of partitions of the transaction state topic. Do not" + " change it after the topic has been created.");
+                    .doc(
+                            "The number of partitions of the transaction state topic. Do not"
+                                    + " change it after the topic has been created.");
 
     public static final Setting<Short> TRANSACTION_STATE_LOG_REPLICATION_FACTOR =
             TABLE.shortOf("transaction.state.log.replication.factor", 3)
@@ -47,14 +49,17 @@ public final class TransactionSettings {
                     .in(Unit.BYTES)
                     .high()
                     .doc(
-                            "The amount of data read at a time when the coordinator loads a" + " partition of the transaction state topic.");
+                            "The amount of data read at a time when the coordinator loads a"
+                                    + " partition of the transaction state topic.");
 
     public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
             TABLE.intOf("transactional.id.expiration.ms", 604_800_000)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("How long a transactional ID may go without a transaction before it" + " expires.");
+                    .doc(
+                            "How long a transactional ID may go without a transaction before it"
+                                    + " expires.");
 
     public static final Setting<Integer>
             TRANSACTION_ABORT_TIMED_OUT_TRANSACTION_CLEANUP_INTERVAL_MS =
@@ -65,7 +70,8 @@ public final class TransactionSettings {
                             .in(Unit.MILLISECONDS)
                             .low()
                             .doc(
-                                    "How often the coordinator checks for timed-out" + " transactions and aborts them.");
+                                    "How often the coordinator checks for timed-out"
+                                            + " transactions and aborts them.");
 
     public static final Setting<Integer>
             TRANSACTION_REMOVE_EXPIRED_TRANSACTION_CLEANUP_INTERVAL_MS =
@@ -75,34 +81,42 @@ public final class TransactionSettings {
                             .atLeast(1)
                             .in(Unit.MILLISECONDS)
                             .low()
-                            .doc("How often the coordinator checks for expired transactional" + " IDs and removes them.");
+                            .doc(
+                                    "How often the coordinator checks for expired transactional"
+                                            + " IDs and removes them.");
 
     public static final Setting<Boolean> TRANSACTION_PARTITION_VERIFICATION_ENABLE =
             TABLE.booleanOf("transaction.partition.verification.enable", true)
                     .clusterWide()
                     .low()
                     .doc(
-                            "Whether the leader verifies that a partition has been added to the" + " transaction before it appends transactional records.");
+                            "Whether the leader verifies that a partition has been added to the"
+                                    + " transaction before it appends transactional records.");
 
     public static final Setting<Boolean> TRANSACTION_TWO_PHASE_COMMIT_ENABLE =
             TABLE.booleanOf("transaction.two.phase.commit.enable", false)
                     .low()
                     .doc(
-                            "Whether producers may take part in an external two-phase commit." + " Such transactions have no timeout.");
+                            "Whether producers may take part in an external two-phase commit."
+                                    + " Such transactions have no timeout.");
 
     public static final Setting<Integer> ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MS =
             TABLE.intOf("add.partitions.to.txn.retry.backoff.ms", 20)
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("The maximum backoff between a leader's attempts to add a partition" + " to a transaction.");
+                    .doc(
+                            "The maximum backoff between a leader's attempts to add a partition"
+                                    + " to a transaction.");
 
     public static final Setting<Integer> ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MAX_MS =
             TABLE.intOf("add.partitions.to.txn.retry.backoff.max.ms", 100)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .high()
-                    .doc("The total time for which a leader retries adding a partition to a" + " transaction.");
+                    .doc(
+                            "The total time for which a leader retries adding a partition to a"
+                                    + " transaction.");
 
     private TransactionSettings() {}
 }
