@@ -22,8 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The content that a broker adds to its HTTP port. The console's pages and threads are created for
-/// the first user, since most brokers never have one.
+/// The content that a broker adds to its HTTP port. The console's pages and threads are created on
+/// first use, because most brokers never serve the console.
 final class BrokerConsole implements AutoCloseable {
     private static final int WORKERS = 4;
     private static final int QUEUE_CAPACITY = 1_000;
@@ -34,7 +34,8 @@ final class BrokerConsole implements AutoCloseable {
     private final ClientMetrics clientMetrics;
     private volatile @Nullable Opened opened;
 
-    /// @param requests starts the handlers that the console calls, so that no client waits for them
+    /// @param requests starts the request handlers that the console calls, so that they do not
+    ///   delay clients
     private record Opened(ConsolePages pages, WorkerPool workers, TaskQueue requests) {}
 
     BrokerConsole(
@@ -61,7 +62,7 @@ final class BrokerConsole implements AutoCloseable {
         return new MetricsText(metrics, cluster, new ClientText(clientMetrics::forEach));
     }
 
-    /// The log directories that have failed; any thread.
+    /// Returns the offline log directories; safe to call from any thread.
     List<Path> offlineDirectories() {
         LogDirectories logs = replication.logs();
         return logs.paths().stream().filter(logs::isOffline).toList();
@@ -92,7 +93,7 @@ final class BrokerConsole implements AutoCloseable {
         return coordinators.endOffsets(RemoteEnds.TIMEOUT_MS);
     }
 
-    /// Whether the settings or the registration name a host as this node.
+    /// Returns whether the settings or the broker registration identify `host` as this node.
     private boolean isOwnHost(String host) {
         BrokerRegistration own = node.image().broker(node.nodeId());
         return host.equalsIgnoreCase(node.config().get(OwnSettings.HTTP_HOST))

@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The pages of a node.
+/// Routes the requests on a node's HTTP port.
 ///
-/// | path | says |
+/// | path | response |
 /// | --- | --- |
-/// | `/metrics` | everything, for Prometheus |
-/// | `/health/live` | 200 while the process answers |
-/// | `/health/ready` | 200 while clients are served, else 503 |
-/// | `/health/storage` | 200 while no directory is stalled or offline, else 503 |
+/// | `/metrics` | all metrics, in Prometheus format |
+/// | `/health/live` | 200 while the process responds |
+/// | `/health/ready` | 200 while clients are served, otherwise 503 |
+/// | `/health/storage` | 200 while no directory is stalled or offline, otherwise 503 |
 /// | `/console/` | the console, on brokers that have started: [ConsolePages] |
 public final class Console implements HttpPages {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
@@ -35,7 +35,8 @@ public final class Console implements HttpPages {
     private static final Set<Part> USUAL =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
-    /// Scrapes that wait or run. A scrape outlives its connection if that is closed to make room.
+    /// The maximum number of queued and running scrapes. A scrape outlives its connection if the
+    /// connection is closed to make room for another.
     static final int SCRAPES_MAX = 256;
 
     private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
@@ -48,10 +49,10 @@ public final class Console implements HttpPages {
     private final TaskQueue timer;
     private final int failureDelayMs;
 
-    /// @param metrics gives null while the node is being built
-    /// @param console gives null while the node starts, and where it is no broker
-    /// @param workers write metrics, and check passwords
-    /// @param failureDelayMs how long the answer to a wrong password waits
+    /// @param metrics supplies null while the node is being constructed
+    /// @param console supplies null during startup, and on a node that is not a broker
+    /// @param workers render metrics and verify passwords
+    /// @param failureDelayMs the delay of the response to a wrong password
     public Console(
             Access access,
             BooleanSupplier isReady,
@@ -76,7 +77,7 @@ public final class Console implements HttpPages {
         switch (request.path()) {
             case "/health/live" -> reply.text(200, "live");
             case "/health/ready" -> {
-                // One stalled disk of several must not take the others' clients away.
+                // One stalled disk must not take clients away from the node's healthy disks.
                 StorageHealth health = storage.get();
                 boolean ready = isReady.getAsBoolean() && health.isUsable();
                 reply.text(ready ? 200 : 503, health.describe(ready ? "ready" : "not ready"));
@@ -130,7 +131,7 @@ public final class Console implements HttpPages {
                 });
         if (!isAccepted) {
             scrapes.release();
-            reply.text(503, "The node stops");
+            reply.text(503, "The node is shutting down");
         }
     }
 
@@ -140,7 +141,9 @@ public final class Console implements HttpPages {
         boolean isConsole = request.path().startsWith(ConsolePages.FILES);
         if (pages == null && isConsole) {
             reply.text(
-                    503, "Brokers have a console once they have started; this node has none yet");
+                    503,
+                    "The console is not available: it is only served by brokers that"
+                            + " have finished starting");
         } else if (pages != null
                 && (request.path().equals("/") || request.path().equals("/console"))
                 && accepted != null
@@ -151,7 +154,8 @@ public final class Console implements HttpPages {
         } else {
             reply.text(
                     404,
-                    "Here are /metrics, /health/live, /health/ready, /health/storage and /console/");
+                    "Not found. Available paths: /metrics, /health/live, /health/ready,"
+                            + " /health/storage and /console/");
         }
     }
 
@@ -174,38 +178,39 @@ public final class Console implements HttpPages {
                         challenge(
                                 request,
                                 reply,
-                                "Metrics are for users of this cluster: send a name and a password");
+                                "Metrics require authentication: send a user name and password");
                 case UNKNOWN ->
                         timer.schedule(failureDelayMs, () -> rejectCredentials(request, reply));
                 case FORBIDDEN ->
                         reply.text(
                                 403,
-                                "This user may not see metrics: that takes the operation Describe on"
-                                        + " the cluster");
+                                "Access denied: reading metrics requires the Describe"
+                                        + " permission on the cluster");
             }
         } catch (Authorizer.NoAnswerException e) {
-            reply.text(503, "Nobody can tell whether this is allowed: " + e.getMessage());
+            reply.text(503, "Could not authorize the request: " + e.getMessage());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             bugs.report("collecting metrics", e);
-            reply.text(500, "Metrics could not be told; the log says why");
+            reply.text(500, "Could not collect metrics; see the server log");
         }
     }
 
-    /// A password is requested only if it could be accepted: a browser would send it unprotected.
+    /// Requests a password only if it could be accepted, because a browser would otherwise send it
+    /// unprotected.
     private void challenge(Request request, Reply reply, String message) {
         String obstacle = access.authenticator().passwordObstacle(request);
         if (obstacle == null) {
             reply.askLogin(message);
         } else {
-            reply.text(403, "Metrics are for users of this cluster. " + obstacle);
+            reply.text(403, "Metrics require authentication. " + obstacle);
         }
     }
 
     private void rejectCredentials(Request request, Reply reply) {
         if (access.authenticator().hasPasswords()) {
-            challenge(request, reply, "Wrong user or password");
+            challenge(request, reply, "Invalid user name or password");
         } else {
-            reply.askLogin("Wrong user or password");
+            reply.askLogin("Invalid user name or password");
         }
     }
 
@@ -214,14 +219,15 @@ public final class Console implements HttpPages {
         if (parts == null) {
             reply.text(
                     400,
-                    "names= takes strimzi or confluent, kafka_exporter and clients, with commas"
-                            + " between them; not the first two at once");
+                    "names= must be a comma-separated list of strimzi, confluent,"
+                            + " kafka_exporter and clients; strimzi and confluent cannot be"
+                            + " combined");
         } else {
             reply.stream(CONTENT_TYPE, out -> text.write(parts, out));
         }
     }
 
-    /// @return null when they are not understood
+    /// @return null if the names are invalid
     private static @Nullable Set<Part> parts(List<String> names) {
         if (names.isEmpty()) {
             return USUAL;
@@ -234,7 +240,7 @@ public final class Console implements HttpPages {
                 return null;
             }
         }
-        // Both name some metrics alike, and a scrape must have each once.
+        // The two share some metric names, and a scrape must contain each name only once.
         return parts.contains(Part.STRIMZI) && parts.contains(Part.CONFLUENT) ? null : parts;
     }
 }

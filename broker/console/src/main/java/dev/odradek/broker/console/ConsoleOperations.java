@@ -29,15 +29,16 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// Builds the console of a broker, and knows everything that its pages can ask for.
+/// Builds the console of a broker and lists the operations of its API.
 public final class ConsoleOperations {
     private ConsoleOperations() {}
 
-    /// What the console works with.
+    /// The services that the console needs.
     ///
-    /// @param workers answer; no event loop waits for the console
-    /// @param everySecond has a short task run so often
-    /// @param isOwnHost whether the node's settings name a host; in lower case
+    /// @param workers handle console requests, so that no event loop waits for the console
+    /// @param everySecond schedules a short task to run every second
+    /// @param isOwnHost tests whether a lower-case host name belongs to this node according to its
+    ///   settings
     public record Means(
             WorkerPool workers, Consumer<Runnable> everySecond, Predicate<String> isOwnHost) {}
 
@@ -52,7 +53,7 @@ public final class ConsoleOperations {
                 context.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Each once.
+    /// Creates all operations, each once.
     static List<Operation> all(ConsoleNode node, Access access, Means means) {
         NodeContext context = node.context();
         RandomGenerator random = context.environment().random();

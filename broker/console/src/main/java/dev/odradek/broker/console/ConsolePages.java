@@ -24,25 +24,27 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import org.slf4j.LoggerFactory;
 
-/// The console: its files, logins, and what its pages ask for below [#API]. The table of that is
-/// [ConsoleOperations].
+/// Serves the console: its static files, logins, and the API under [#API], whose operations
+/// [ConsoleOperations] lists.
 public final class ConsolePages {
     static final String FILES = "/console/";
     static final String API = FILES + "api/";
     static final String PAGE = FILES + "index.html";
 
-    /// Requests that wait or are under way, of all visitors; a visitor who leaves does not end his.
+    /// The maximum number of queued and running requests across all users. A request keeps running
+    /// after its user disconnects.
     static final int REQUESTS_MAX = 100;
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(ConsolePages.class));
 
-    /// Before anybody has said who he is.
+    /// The body size limit for unauthenticated requests.
     private static final int LOGIN_BYTES_MAX = 4 * 1024;
 
-    /// A record that is produced has to fit.
+    /// The body size limit for other requests. It must fit a produced record.
     private static final int BODY_BYTES_MAX = 1024 * 1024;
 
-    /// To check a password takes milliseconds of work, and anybody may ask for it.
+    /// The maximum number of concurrent logins. Verifying a password takes milliseconds of CPU
+    /// time, and unauthenticated clients can trigger it.
     private static final int LOGINS_MAX = 2;
 
     private final Map<String, Operation> operations = new HashMap<>();
@@ -55,7 +57,7 @@ public final class ConsolePages {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
     private final Semaphore logins = new Semaphore(LOGINS_MAX);
 
-    /// @param failureDelayMs how long the answer to a wrong password waits
+    /// @param failureDelayMs the delay of the response to a wrong password
     ConsolePages(
             List<Operation> operations,
             Visitors visitors,
@@ -71,7 +73,7 @@ public final class ConsolePages {
         this.failureDelayMs = failureDelayMs;
     }
 
-    /// As [HttpPages#bodyBytesMax].
+    /// See [HttpPages#bodyBytesMax].
     int bodyBytesMax(HttpPages.Request head) {
         if (!head.path().startsWith(API)) {
             return HttpPages.NO_POST;
@@ -79,10 +81,10 @@ public final class ConsolePages {
         return visitors.looksKnown(head) ? BODY_BYTES_MAX : LOGIN_BYTES_MAX;
     }
 
-    /// As [HttpPages#answer], for paths below [#FILES].
+    /// Like [HttpPages#answer], for paths under [#FILES].
     void answer(HttpPages.Request request, HttpPages.Reply reply) {
         if (!requests.tryAcquire()) {
-            reply.text(Refusal.UNAVAILABLE, "Too many are looking at this console; try again");
+            reply.text(Refusal.UNAVAILABLE, "Too many console requests are in progress; try again");
             return;
         }
         boolean isAccepted =
@@ -90,12 +92,12 @@ public final class ConsolePages {
                     var _ =
                             begin(request)
                                     .exceptionally(ConsolePages::refusal)
-                                    .thenAccept(answer -> {
+                                    .thenAccept(response -> {
                                         requests.release();
                                         reply.send(
-                                                answer.status(),
-                                                answer.headers(),
-                                                answer.content());
+                                                response.status(),
+                                                response.headers(),
+                                                response.content());
                                     })
                                     .exceptionally(failure -> {
                                         bugs.report("sending a console response", failure);
@@ -104,7 +106,7 @@ public final class ConsolePages {
                 });
         if (!isAccepted) {
             requests.release();
-            reply.text(Refusal.UNAVAILABLE, "The node stops");
+            reply.text(Refusal.UNAVAILABLE, "The node is shutting down");
         }
     }
 
@@ -135,8 +137,7 @@ public final class ConsolePages {
                         request.path().substring(FILES.length()), request.header("if-none-match"));
         if (file == null) {
             throw Refusal.of(
-                    ErrorCode.RESOURCE_NOT_FOUND,
-                    "There is no such file; the console is at " + PAGE);
+                    ErrorCode.RESOURCE_NOT_FOUND, "File not found; the console is at " + PAGE);
         }
         return file;
     }
@@ -150,14 +151,14 @@ public final class ConsolePages {
         if (operation == null || operation.isPost() != request.isPost()) {
             throw Refusal.of(
                     ErrorCode.RESOURCE_NOT_FOUND,
-                    "There is no " + (request.isPost() ? "POST " : "GET ") + request.path());
+                    "Unknown operation: " + (request.isPost() ? "POST " : "GET ") + request.path());
         }
         Input input = request.isPost() ? Input.of(text(request.body())) : Input.of(request.query());
         return operation
                 .action()
                 .answer(visitor, input)
-                // A GET may wait for news longer than its session lasts. A POST reports its result
-                // even if it has ended the session, as a change of one's own password does.
+                // A long-polling GET can outlast its session. A POST returns its result even if it
+                // ended the session, as changing one's own password does.
                 .thenApply(json ->
                         !request.isPost() && visitor.isLoggedOut()
                                 ? askLogin(path, request)
@@ -168,7 +169,7 @@ public final class ConsolePages {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
         } catch (CharacterCodingException _) {
-            throw Refusal.bad("The body has to be UTF-8");
+            throw Refusal.bad("The request body must be valid UTF-8");
         }
     }
 
@@ -176,9 +177,11 @@ public final class ConsolePages {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null ->
                     refusal(wrapped.getCause());
-            case Refusal refusal -> HttpAnswer.of(refusal);
+            case Refusal error -> HttpAnswer.of(error);
             case QueueClosedException _ ->
-                    HttpAnswer.of(Refusal.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node stops"));
+                    HttpAnswer.of(
+                            Refusal.of(
+                                    ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down"));
             case Authorizer.NoAnswerException e ->
                     HttpAnswer.of(Rights.unknown(String.valueOf(e.getMessage())));
             default -> {
@@ -190,7 +193,7 @@ public final class ConsolePages {
 
     // Logins.
 
-    /// Nothing is told of the node to those who have not logged in.
+    /// Responds to an unauthenticated request without revealing anything about the node.
     private HttpAnswer askLogin(String path, HttpPages.Request request) {
         if (!path.equals("me")) {
             throw Refusal.with(
@@ -215,7 +218,7 @@ public final class ConsolePages {
             throw Refusal.with(
                     Refusal.TOO_MANY,
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                    "Others are logging in; try again");
+                    "Too many logins are in progress; try again");
         }
         String session;
         try {
@@ -240,7 +243,7 @@ public final class ConsolePages {
                                         Refusal.with(
                                                 Refusal.NOT_LOGGED_IN,
                                                 ErrorCode.SASL_AUTHENTICATION_FAILED,
-                                                "Wrong user or password")));
+                                                "Invalid user name or password")));
         return refused;
     }
 }

@@ -27,15 +27,16 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Metrics, health checks and the console over HTTP, if the settings name a port. The port may open
-/// while the rest of the node is still being built, so its content arrives step by step.
+/// Serves metrics, health checks and the console over HTTP, if a port is configured. The port may
+/// open while the rest of the node is still being constructed, so its content is added step by
+/// step.
 public final class ConsolePart implements NodePart {
     private final NodeContext node;
     private final NodeNetwork network;
     private final AtomicReference<State> state =
             new AtomicReference<>(new State(Phase.STARTING, null, null));
 
-    /// Null if the settings name no port, or if the network cannot serve HTTP.
+    /// Null if no port is configured, or if the network cannot serve HTTP.
     private final @Nullable HttpPort port;
 
     private enum Phase {
@@ -75,7 +76,7 @@ public final class ConsolePart implements NodePart {
         }
     }
 
-    /// The address at which a browser on this machine finds the port, without a path.
+    /// Returns the base URL at which a browser on this machine reaches the port.
     public static String url(BrokerConfig config, int port) {
         String host = config.get(OwnSettings.HTTP_HOST);
         return (NodeTls.httpListener(config) == null ? "http://" : "https://")
@@ -138,7 +139,8 @@ public final class ConsolePart implements NodePart {
                 node.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Whether the node has started and the cluster counts on it.
+    /// Whether the node has started and is an unfenced broker, or a controller that knows the
+    /// active controller.
     private boolean isReady() {
         if (state().phase() != Phase.STARTED) {
             return false;

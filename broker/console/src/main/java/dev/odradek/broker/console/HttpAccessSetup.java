@@ -51,8 +51,9 @@ record HttpAccessSetup(
                 () -> !authorization.isEnabled() && hasAnonymousConsole(listeners));
     }
 
-    /// A proxy that leaves no trace cannot be told from a local browser. So by default the console
-    /// is anonymous only if there is no authentication that such a proxy could bypass.
+    /// A proxy that adds no headers is indistinguishable from a local browser. By default, the
+    /// console is therefore anonymous only if there is no authentication that such a proxy could
+    /// bypass.
     private boolean hasAnonymousConsole(List<ListenerPolicy> listeners) {
         BrokerConfig config = node.config();
         return switch (config.get(OwnSettings.HTTP_CONSOLE_ANONYMOUS)) {
@@ -115,7 +116,7 @@ record HttpAccessSetup(
         try {
             PrincipalBuilder.Built built = builder.build(connection);
             if (isTlsListener && connection.tls() == null) {
-                // The builder saw a plaintext client, which it may take for an internal one.
+                // The builder saw a plaintext client, which it may mistake for an internal one.
                 return Principal.ANONYMOUS;
             }
             connection.builtAs(built);

@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a browser gets.
-@SuppressWarnings("ArrayRecordComponent") // a carrier, never compared
+/// An HTTP response of the console.
+@SuppressWarnings("ArrayRecordComponent") // only carries data and is never compared
 record HttpAnswer(int status, Map<String, String> headers, byte[] content) {
     static HttpAnswer of(JsonObject json) {
         return of(200, json, null);
     }
 
-    /// @param cookie to be set; null to leave them
+    /// @param cookie the value of `Set-Cookie`, or null to set no cookie
     static HttpAnswer of(int status, JsonObject json, @Nullable String cookie) {
         var headers = new HashMap<String, String>();
         headers.put("Content-Type", "application/json; charset=utf-8");
@@ -32,11 +32,10 @@ record HttpAnswer(int status, Map<String, String> headers, byte[] content) {
                 null);
     }
 
-    /// Something that nobody foresaw.
+    /// Returns the response to an unexpected error.
     static HttpAnswer failure() {
         return of(
                 Refusal.of(
-                        ErrorCode.UNKNOWN_SERVER_ERROR,
-                        "The request failed; the node's log says why"));
+                        ErrorCode.UNKNOWN_SERVER_ERROR, "The request failed; see the server log"));
     }
 }

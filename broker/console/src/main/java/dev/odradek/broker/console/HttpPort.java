@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Binds a node's HTTP port. It opens once the node has started, so that it does not slow the
-/// start, or after three seconds, so that liveness probes succeed during a long start. A port that
-/// cannot be bound is retried, and never keeps the node from serving clients.
+/// Binds a node's HTTP port. The port opens once the node has started, so that it does not slow
+/// down startup, or after three seconds, so that liveness probes succeed during a long startup. A
+/// failed bind is retried and never keeps the node from serving clients.
 final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeConsole");
     private static final int WORKERS = 2;
@@ -52,7 +52,7 @@ final class HttpPort implements AutoCloseable {
         return meters;
     }
 
-    /// Opens the port, unless a long start has already opened it.
+    /// Opens the port, unless it was already opened during a long startup.
     void onStarted() {
         node.lifecycleQueue().execute(this::open);
     }
@@ -65,10 +65,11 @@ final class HttpPort implements AutoCloseable {
         }
     }
 
-    /// Not on the queue of the heartbeats, because the host name may have to be resolved.
+    /// Binds on a worker, not on the queue that sends heartbeats, because resolving the host name
+    /// may block.
     private void bindOn(WorkerPool pool, boolean isFirstAttempt) {
         if (!pool.tryExecute(() -> bind(pool, isFirstAttempt))) {
-            log.debug("The node stops before its port for metrics opens");
+            log.debug("Not opening the HTTP port because the node is shutting down");
         }
     }
 
@@ -91,8 +92,8 @@ final class HttpPort implements AutoCloseable {
         } catch (IOException e) {
             if (isFirstAttempt) {
                 log.warn(
-                        "No metrics and health checks on {}:{} yet: {}; change {} or {}, or free the"
-                                + " port, which is tried again every {} s",
+                        "Failed to bind the HTTP port for metrics and health checks to {}:{}:"
+                                + " {}. Change {} or {}, or free the port. Retrying every {} s",
                         name,
                         port,
                         e.getMessage(),

@@ -7,14 +7,15 @@ import dev.odradek.broker.net.http.HttpPages.Request;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/// Prevents other sites from using the console through a visitor's browser.
+/// Prevents other sites from using the console through a user's browser.
 ///
-/// - A site may point its own name at this node (DNS rebinding). So without TLS, where no
-///   certificate vouches for the name, the console accepts only addresses and configured names.
-/// - A site may make the browser send requests here. So a request must not be cross-origin, and a
-///   POST needs a header that cross-origin requests cannot set.
+/// - A site may point its own name at this node (DNS rebinding). Without TLS, no certificate
+///   verifies the name, so the console accepts only IP addresses and configured names.
+/// - A site may make the browser send requests to this node. Requests must therefore not be
+///   cross-origin, and a POST needs a header that cross-origin requests cannot set.
 ///
-/// @param isOwnHost whether the settings name a host, which is given in lower case
+/// @param isOwnHost tests whether a lower-case host name belongs to this node according to its
+///   settings
 record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
     static final String HEADER = "x-odradek-console";
 
@@ -23,8 +24,8 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
         String host = request.header("host");
         if (host == null || !(isOwn(host) || isVerifiedByTls(request))) {
             throw Refusal.forbidden(
-                    "The console does not answer to this name: open it by the node's address, or add"
-                            + " the name to odradek.http.allowed.hosts");
+                    "The console is not served under this host name: use the node's address, or"
+                            + " add the name to odradek.http.allowed.hosts");
         }
     }
 
@@ -40,7 +41,7 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
                     || type == null
                     || !type.toLowerCase(Locale.ROOT).startsWith("application/json")) {
                 throw Refusal.forbidden(
-                        "This takes the headers Content-Type: application/json and"
+                        "POST requests require the headers Content-Type: application/json and"
                                 + " X-Odradek-Console: 1");
             }
         }

@@ -11,10 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Who has logged in to the console. A session ends by logout, with its credential, after a while,
-/// and when there are too many: then the one that was not used for longest.
+/// The login sessions of the console. A session ends on logout, when its credential becomes
+/// invalid, or when it expires. If there are too many sessions, the least recently used one is
+/// evicted.
 ///
-/// Thread-safe: all is behind this object's monitor.
+/// Thread-safe: all state is guarded by this object's monitor.
 final class Sessions {
     static final int SESSIONS_MAX = 1_000;
     static final long LIFE_MS = TimeUnit.HOURS.toMillis(12);
@@ -25,7 +26,7 @@ final class Sessions {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /// By token, in the order of their last use.
+    /// Sessions by token, least recently used first.
     private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
     private static final class Session {
@@ -46,15 +47,15 @@ final class Sessions {
         }
     }
 
-    /// @param random nobody can guess what it yields
+    /// @param random a cryptographically strong generator
     Sessions(Clock clock, RandomGenerator random) {
         this.clock = clock;
         this.random = random;
     }
 
-    /// Begins a session.
+    /// Starts a session.
     ///
-    /// @return the secret that stands for it
+    /// @return the secret session token
     synchronized String begin(Visitor visitor) {
         byte[] secret = new byte[TOKEN_BYTES];
         random.nextBytes(secret);
@@ -63,8 +64,8 @@ final class Sessions {
         return token;
     }
 
-    /// Returns the visitor of the session with this key, and begins one for `visitor` if there is
-    /// none. For clients that authenticate with every request.
+    /// Returns the user of the session with this key, or starts a session for `visitor` if none
+    /// exists. Used for clients that authenticate with every request.
     synchronized Visitor findOrBegin(String key, Visitor visitor) {
         Visitor known = find(key, visitor.connection().clientAddress());
         if (known != null) {
@@ -88,7 +89,8 @@ final class Sessions {
         sessions.put(token, new Session(visitor, nowNanos));
     }
 
-    /// The visitor of a session, who still comes from the same address; null when there is none.
+    /// Returns the user of a session, or null if the session is unknown, has expired or belongs to
+    /// another client address.
     synchronized @Nullable Visitor find(String token, InetAddress client) {
         Session session = sessions.get(token);
         if (session == null) {
@@ -106,7 +108,7 @@ final class Sessions {
         return session.visitor;
     }
 
-    /// Ends a session, if there is one.
+    /// Ends a session if it exists.
     synchronized void end(String token) {
         Session session = sessions.remove(token);
         if (session != null) {

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The state of the node's directories, for the health checks. These need no authentication, so it
-/// names directories but no files, whose paths contain topic names.
+/// The state of the node's directories, for the health checks. Health checks need no
+/// authentication, so this names directories but not files, whose paths contain topic names.
 ///
 /// @param problems a line for each directory that is stalled or offline
 /// @param isUsable false while the metadata directory or every online log directory is stalled
@@ -42,7 +42,7 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
                 metadata.stall() == null && (logDirectories.isEmpty() || !responding.isEmpty()));
     }
 
-    /// A response body: the verdict, and then a line for each problem.
+    /// Returns the response body: the status, followed by a line for each problem.
     String describe(String verdict) {
         return problems.isEmpty() ? verdict : verdict + "\n" + String.join("\n", problems);
     }

@@ -11,24 +11,25 @@ import dev.odradek.broker.net.http.HttpPages;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the visitor behind a console request: by session cookie, by client certificate, or as an
+/// Identifies the user of a console request: by session cookie, by client certificate, or as an
 /// anonymous user on this machine.
 ///
-/// Threads: any; methods that may block say so.
+/// Threads: any; methods that may block are marked.
 final class Visitors {
     private final Access access;
     private final HttpAuthenticator authenticator;
     private final Sessions sessions;
 
-    /// Keeps quota state and caches of visitors without a cookie. Separate from [#sessions], since
-    /// these keys are not secret.
+    /// Holds the quota state and caches of users without a cookie. Separate from [#sessions]
+    /// because these keys are not secret.
     private final Sessions cookieless;
 
     private final Clock clock;
     private final String cookie;
 
-    /// @param nodeId browsers keep cookies by host, whatever the port
-    /// @param random cryptographically strong
+    /// @param nodeId part of the cookie name, because browsers share cookies between the ports of a
+    ///   host
+    /// @param random a cryptographically strong generator
     Visitors(Access access, int nodeId, Clock clock, RandomGenerator random) {
         this.access = access;
         this.authenticator = access.authenticator();
@@ -38,7 +39,7 @@ final class Visitors {
         this.cookie = "odradek-" + nodeId;
     }
 
-    /// Returns null if the visitor has to log in. May block.
+    /// Returns the user, or null if a login is required. May block.
     @Nullable Visitor find(HttpPages.Request request) {
         Visitor known = bySession(request);
         Identity identity = known == null ? null : known.identity();
@@ -56,7 +57,7 @@ final class Visitors {
         return cookieless.findOrBegin(key, new Visitor(client, clock));
     }
 
-    /// Whether [#find] is likely to find a visitor. Does not block.
+    /// Whether [#find] is likely to find a user. Does not block.
     boolean looksKnown(HttpPages.Request request) {
         return bySession(request) != null
                 || authenticator.certificateListener(request) != null
@@ -73,12 +74,12 @@ final class Visitors {
         return identity != null && authenticator.accepts(request, identity) ? known : null;
     }
 
-    /// Explains why no password would be accepted with this request; null if one may be.
+    /// Returns why no password would be accepted with this request, or null if one could be.
     @Nullable String loginObstacle(HttpPages.Request request) {
         return authenticator.passwordObstacle(request);
     }
 
-    /// Begins a session. May block.
+    /// Starts a session. May block.
     ///
     /// @return the value of `Set-Cookie`; null if the password is rejected
     @Nullable String logIn(HttpPages.Request request, String user, String password) {

@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the console's pages, which lie in the jar below `web/`. Browsers keep them, and ask
-/// whether the first page has changed. That names all others below a folder that stands for their
-/// content, so that browsers need not ask for those again.
+/// Serves the console's static files from `web/` in the jar. Browsers cache them and revalidate
+/// only the index page. The index refers to all other files under a version folder derived from
+/// their content, so those files need no revalidation.
 ///
-/// Threads: any but event loops.
+/// Threads: any except event loops.
 final class WebFiles {
     private static final String FOLDER =
             WebFiles.class.getPackageName().replace('.', '/') + "/web/";
     private static final int NOT_MODIFIED = 304;
 
-    /// Folders and a file, none of which is hidden or leads upwards.
+    /// A path of folders and a file, with no hidden names and no `..`.
     private static final Pattern NAME =
             Pattern.compile("(\\w[\\w-]*(\\.[\\w-]+)*/){0,8}\\w[\\w-]*(\\.[\\w-]+)+");
 
@@ -36,7 +36,7 @@ final class WebFiles {
     private static final Pattern NAMED = Pattern.compile("(?:src|href)=\"([^\"]+)\"");
     private static final Pattern IMPORTED = Pattern.compile("from '(\\.[\\w./-]+)'");
 
-    /// By ending; nothing else is served.
+    /// Content types by file extension. Other files are not served.
     private static final Map<String, String> TYPES =
             Map.of(
                     "html", "text/html; charset=utf-8",
@@ -63,20 +63,20 @@ final class WebFiles {
                     "Cross-Origin-Resource-Policy",
                     "same-origin");
 
-    /// Of files that were asked for; there are only as many as the jar has.
+    /// ETags of the files requested so far, bounded by the number of files in the jar.
     private final Map<String, String> tags = new ConcurrentHashMap<>();
 
-    /// Whoever comes at the same time may make it twice.
+    /// Built lazily; concurrent callers may build it twice.
     private volatile @Nullable Index index;
 
-    /// The first page as browsers get it.
+    /// The index page as served.
     ///
-    /// @param version the folder in which it names the other files
+    /// @param version the folder under which the page refers to the other files
     private record Index(String html, String version) {}
 
-    /// @param path below the folder, with or without a version before it
-    /// @param known what the browser has, as it names that; null when it has nothing
-    /// @return null when there is no such file
+    /// @param path the path under `web/`, with or without a version prefix
+    /// @param known the ETag of the browser's cached copy, or null if it has none
+    /// @return null if there is no such file
     @Nullable HttpAnswer find(String path, @Nullable String known) {
         Matcher version = VERSION.matcher(path);
         boolean hasVersion = version.lookingAt();
@@ -87,7 +87,7 @@ final class WebFiles {
         }
         var headers = new HashMap<>(HEADERS);
         headers.put("Content-Type", type);
-        // Behind a proxy the first page may have come from a node of another release.
+        // Behind a proxy, the index page may have come from a node that runs another release.
         if (hasVersion && version.group().equals(index().version())) {
             headers.put("Cache-Control", "max-age=31536000, immutable");
         }
@@ -114,7 +114,8 @@ final class WebFiles {
         return known;
     }
 
-    /// It also names all modules, which a browser would otherwise find import by import.
+    /// Builds the index page with preload links for all modules, which a browser would otherwise
+    /// discover one import at a time.
     private static Index makeIndex() {
         String html = text(INDEX);
         var files = new LinkedHashMap<URI, String>();
@@ -134,7 +135,7 @@ final class WebFiles {
                 version);
     }
 
-    /// Adds the text of a file, and of all that it imports.
+    /// Adds the text of a file and of everything that it imports.
     private static void collect(URI file, Map<URI, String> files) {
         if (!files.containsKey(file)) {
             String text = text(file.getPath().substring(ConsolePages.FILES.length()));
@@ -154,11 +155,11 @@ final class WebFiles {
     }
 
     private static byte @Nullable [] read(String name) {
-        // The class itself would look through all modules of the JDK first.
+        // Class.getResourceAsStream would search all JDK modules first.
         try (InputStream file = WebFiles.class.getModule().getResourceAsStream(FOLDER + name)) {
             return file == null ? null : file.readAllBytes();
         } catch (IOException e) {
-            throw new UncheckedIOException("web/" + name + " cannot be read from the jar", e);
+            throw new UncheckedIOException("Could not read web/" + name + " from the jar", e);
         }
     }
 

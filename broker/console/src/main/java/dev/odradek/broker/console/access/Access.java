@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The access rules of the HTTP port. Metrics are for clients that may describe the cluster through
-/// the Kafka protocol, with the same credentials.
+/// The access rules of the HTTP port. Metrics are served to clients that may describe the cluster
+/// through the Kafka protocol with the same credentials.
 ///
 /// @param requiresTls whether HTTPS is configured, so that plain HTTP serves health checks only
 /// @param hasAnonymousConsole whether a browser on this machine needs no login
@@ -23,7 +23,7 @@ public record Access(
         BooleanSupplier hasAnonymousConsole) {
     private static final String BASIC = "basic ";
 
-    /// Outcome of a request for metrics.
+    /// The result of the access check for a metrics request.
     public enum Verdict {
         ALLOWED,
         /// The request needs credentials and has none.
@@ -34,13 +34,13 @@ public record Access(
         FORBIDDEN
     }
 
-    /// The same rules, with another queue as the owner of the connections.
+    /// Returns the same rules with another queue as the owner of the connections.
     public Access on(TaskQueue owner) {
         return new Access(authenticator.on(owner), authorization, requiresTls, hasAnonymousConsole);
     }
 
-    /// Whether the request may use the console without a login: it must come straight from this
-    /// machine. Through a local proxy every client would appear to.
+    /// Whether the request may use the console without a login. It must come directly from this
+    /// machine, because every client behind a local proxy would appear to be local.
     public boolean allowsAnonymousConsole(Request request) {
         String host = request.header("host");
         return hasAnonymousConsole.getAsBoolean()
@@ -56,7 +56,7 @@ public record Access(
         return url == null || Hosts.isLoopback(Hosts.authority(url));
     }
 
-    /// Decides on a request for metrics. Takes milliseconds, or as long as a plug-in does.
+    /// Checks access for a metrics request. May take milliseconds, or block in a plug-in.
     ///
     /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException if the authorizer fails
     public Verdict check(Request request) {

@@ -33,7 +33,7 @@ public final class Hosts {
         }
     }
 
-    /// Whether it is `localhost` or a loopback address.
+    /// Whether the host is `localhost` or a loopback address.
     static boolean isLoopback(String authority) {
         InetAddress address = address(authority);
         return address == null ? name(authority).equals("localhost") : address.isLoopbackAddress();

@@ -21,12 +21,12 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Authenticates HTTP requests with the credentials of the Kafka listeners. A listener's
-/// credentials count only if the request meets all requirements of that listener.
+/// credentials are accepted only if the request meets all requirements of that listener.
 ///
-/// Threads: any; methods that may block say so.
+/// Threads: any; methods that may block are marked.
 ///
-/// @param listeners all of `role`
-/// @param loop owner of the connections that represent HTTP clients to handlers and plug-ins
+/// @param listeners all listeners of `role`
+/// @param loop the owner of the connections that represent HTTP clients to handlers and plug-ins
 public record HttpAuthenticator(
         List<ListenerPolicy> listeners,
         ListenerRole role,
@@ -34,7 +34,7 @@ public record HttpAuthenticator(
         HttpMeters meters,
         Clock clock,
         TaskQueue loop) {
-    /// Name of the HTTP port in the log.
+    /// The listener name under which the HTTP port appears in the log.
     private static final String PORT = "http";
 
     HttpAuthenticator on(TaskQueue owner) {
@@ -46,7 +46,7 @@ public record HttpAuthenticator(
         return listeners.stream().anyMatch(each -> !each.passwords().isEmpty());
     }
 
-    /// Explains why no password would be accepted with this request; null if one may be.
+    /// Returns why no password would be accepted with this request, or null if one could be.
     public @Nullable String passwordObstacle(Request request) {
         String obstacle = "Password logins need a listener with SASL/PLAIN or SCRAM";
         for (ListenerPolicy listener : listeners) {
@@ -73,18 +73,19 @@ public record HttpAuthenticator(
             case CUSTOM_TLS ->
                     passedHandshake(request, listener)
                             ? null
-                            : "The listener has its own TLS checks: set odradek.http.tls.listener"
-                                    + " to its name, and connect by HTTPS without a proxy";
+                            : "The listener uses custom TLS checks: set"
+                                    + " odradek.http.tls.listener to its name, and"
+                                    + " connect over HTTPS without a proxy";
             case CLIENT_CERTIFICATE ->
                     hasCertificate(request, listener)
                             ? null
                             : "The listener requires a client certificate: set"
-                                    + " odradek.http.tls.listener to its name, and connect by HTTPS"
-                                    + " without a proxy";
+                                    + " odradek.http.tls.listener to its name, and"
+                                    + " connect over HTTPS without a proxy";
         };
     }
 
-    /// The handshake of a proxy says nothing about the clients behind it.
+    /// A proxy's handshake proves nothing about the clients behind it.
     private boolean passedHandshake(Request request, ListenerPolicy listener) {
         return listener.sharesTls()
                 && request.transport().tls() != null

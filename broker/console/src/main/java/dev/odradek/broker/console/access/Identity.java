@@ -6,8 +6,8 @@ import dev.odradek.broker.security.sasl.VerifiedPassword;
 
 /// An HTTP client that has authenticated with a password.
 ///
-/// @param connection represents it to handlers and authorizers, as a client of `listener`
-/// @param mechanism that accepted the password
+/// @param connection represents the client to handlers and authorizers, as a client of `listener`
+/// @param mechanism the mechanism that accepted the password
 public record Identity(
         ConnectionState connection,
         ListenerPolicy listener,

@@ -8,14 +8,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The requirements of one Kafka listener, which an HTTP request has to meet to be treated as a
+/// The requirements of one Kafka listener, which an HTTP request must meet to be treated as a
 /// client of that listener.
 ///
-/// @param encryption as of now: `ssl.client.auth` can change at run time
+/// @param encryption supplies the current requirement, because `ssl.client.auth` can be updated
+///   dynamically
 /// @param sharesTls whether the HTTP port uses this listener's TLS settings, so that a completed
 ///   handshake has passed its checks
-/// @param passwords its PLAIN and SCRAM mechanisms
-/// @param naming finds the principal of a client that does not use SASL, or null to reject the
+/// @param passwords the listener's PLAIN and SCRAM mechanisms
+/// @param naming returns the principal of a client that does not use SASL, or null to reject the
 ///   client; may block. Null on a SASL listener
 public record ListenerPolicy(
         String name,

@@ -45,8 +45,8 @@ public record Proxies(List<Subnet> trusted) {
         return client;
     }
 
-    /// Whether the client used TLS, to this node or to a proxy that is trusted or on this machine.
-    /// A local process that lies about it exposes nothing to the network.
+    /// Whether the client used TLS, either to this node or to a proxy that is trusted or on this
+    /// machine. A local process that falsely claims TLS exposes nothing to the network.
     public boolean isEncrypted(Request request) {
         if (request.transport().tls() != null) {
             // A proxy may accept plain HTTP and forward it by HTTPS.

@@ -30,7 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// The access control list, in the words of `kafka-acls.sh`.
+/// Console operations for ACLs, using the terms of `kafka-acls.sh`.
 public record AclsApi(NodeRequests requests) {
     private static final Comparator<AclEntry> ORDER =
             Comparator.comparing(AclEntry::principal)
@@ -105,7 +105,7 @@ public record AclsApi(NodeRequests requests) {
                 choice(input, "permission", PermissionType.class, PermissionType.DENY).code());
     }
 
-    /// @param first of those that stand for one thing; what comes before stands for several
+    /// @param first the first allowed constant; those before it are filter values such as ANY
     private static <E extends Enum<E>> E choice(Input input, String name, Class<E> type, E first) {
         String word = input.text(name).toUpperCase(Locale.ROOT);
         var words = new ArrayList<String>();
@@ -117,7 +117,7 @@ public record AclsApi(NodeRequests requests) {
                 words.add(each.name());
             }
         }
-        throw Refusal.bad(name + " has to be one of " + String.join(", ", words));
+        throw Refusal.bad(name + " must be one of " + String.join(", ", words));
     }
 
     private JsonObject create(Visitor visitor, Input input) {
@@ -157,7 +157,7 @@ public record AclsApi(NodeRequests requests) {
             Refusal.check(deleted.errorCode(), deleted.errorMessage());
         }
         if (result.matchingAcls().isEmpty()) {
-            throw Refusal.of(ErrorCode.RESOURCE_NOT_FOUND, "There is no such entry any more");
+            throw Refusal.of(ErrorCode.RESOURCE_NOT_FOUND, "The ACL does not exist");
         }
         return item(entry);
     }

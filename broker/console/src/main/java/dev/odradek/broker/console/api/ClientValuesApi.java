@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// What clients have pushed to this broker last, for those who may read it at `/metrics`.
+/// Lists the metrics that clients most recently pushed to this broker, for users who may read them
+/// at `/metrics`.
 public record ClientValuesApi(ConsoleNode node, Rights rights) {
     private static final Comparator<ClientMetric> ORDER =
             Comparator.comparing((ClientMetric each) -> each.client().clientId())
@@ -50,7 +51,7 @@ public record ClientValuesApi(ConsoleNode node, Rights rights) {
                 .with("name", metric.name())
                 .with("attributes", metric.attributes())
                 .with("counter", metric.isCounter())
-                // An average of nothing is NaN, which JSON does not have.
+                // An average of no samples is NaN, which JSON cannot represent.
                 .with("value", Double.isFinite(metric.value()) ? (Double) metric.value() : null);
     }
 }

@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Replicas that move from broker to broker, and the quorum of the controllers.
+/// Console operations for partition reassignments and the metadata quorum.
 public final class ClusterApi {
     private static final int TIMEOUT_MS = 10_000;
 
@@ -76,7 +76,8 @@ public final class ClusterApi {
         return listing.byNumber(found, move -> item(move, sizes));
     }
 
-    /// `size` is in bytes at the leader, `copied` at each broker that comes.
+    /// `size` is the replica's size in bytes on the leader, and `copied` its size on each broker
+    /// that is being added.
     private static JsonObject item(Move move, ReplicaSizes sizes) {
         PartitionRegistration registration = move.registration();
         var copied = new JsonObject();
@@ -110,7 +111,7 @@ public final class ClusterApi {
     private JsonObject start(Visitor visitor, Input input) {
         List<Integer> replicas = input.numbers("replicas");
         if (replicas.isEmpty()) {
-            throw Refusal.bad("replicas has to name the brokers that are to have the partition");
+            throw Refusal.bad("replicas must list the brokers to assign the partition to");
         }
         return move(visitor, input, replicas);
     }

@@ -34,7 +34,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Settings of topics, brokers, groups and clients' metrics, with their sources and documentation.
+/// Console operations for the settings of topics, brokers, groups and client metrics subscriptions,
+/// with their sources and descriptions.
 public final class ConfigsApi {
     private static final Map<String, Type> TYPES =
             Map.of(
@@ -43,7 +44,7 @@ public final class ConfigsApi {
                     "group", Type.GROUP,
                     "client-metrics", Type.CLIENT_METRICS);
 
-    /// By Kafka's numbers for them. Source: DescribeConfigsResponse.ConfigSource.
+    /// Indexed by Kafka's code. Source: DescribeConfigsResponse.ConfigSource.
     private static final List<String> SOURCES =
             List.of(
                     "unknown",
@@ -58,7 +59,7 @@ public final class ConfigsApi {
 
     private static final int DEFAULT_SOURCE = 5;
 
-    /// By Kafka's numbers for them. Source: DescribeConfigsResponse.ConfigType.
+    /// Indexed by Kafka's code. Source: DescribeConfigsResponse.ConfigType.
     private static final List<String> VALUE_TYPES =
             List.of(
                     "unknown",
@@ -94,10 +95,10 @@ public final class ConfigsApi {
     private ConfigResource resource(Visitor visitor, Input input) {
         Type type = TYPES.get(input.text("type"));
         if (type == null) {
-            throw Refusal.bad("type has to be topic, broker, group or client-metrics");
+            throw Refusal.bad("type must be topic, broker, group or client-metrics");
         }
         String given = input.textOrNull("name");
-        // Of brokers no name stands for the defaults of all.
+        // For brokers, a missing name selects the cluster defaults.
         String name = type == Type.BROKER && given == null ? "" : given;
         if (name == null || (name.isEmpty() && type != Type.BROKER)) {
             throw Refusal.bad("name is missing");
@@ -112,13 +113,13 @@ public final class ConfigsApi {
                 }
             }
             default -> {
-                // The cluster is no secret.
+                // The existence of cluster resources is not confidential.
             }
         }
         return new ConfigResource(type, name);
     }
 
-    /// The broker that knows: of the settings in its properties file nobody else does.
+    /// Returns the broker to query. Only a broker itself knows the settings in its properties file.
     private int broker(ConfigResource resource) {
         if (resource.type() != Type.BROKER || resource.name().isEmpty()) {
             return node.nodeId();
@@ -129,9 +130,9 @@ public final class ConfigsApi {
                 return id;
             }
         } catch (NumberFormatException _) {
-            // Said below.
+            // Reported below.
         }
-        throw Refusal.bad("There is no broker " + resource.name());
+        throw Refusal.bad("Broker " + resource.name() + " does not exist");
     }
 
     private JsonObject show(Visitor visitor, Input input) {
@@ -177,7 +178,8 @@ public final class ConfigsApi {
         ConfigResource resource = resource(visitor, input);
         int broker = broker(resource);
         if (broker != node.nodeId()) {
-            // The other broker passes it on in the name of this one.
+            // The other broker forwards the request with this broker's principal, so the user is
+            // authorized here.
             rights.requireOnCluster(visitor, ALTER_CONFIGS);
         }
         var changed =
@@ -193,7 +195,7 @@ public final class ConfigsApi {
                         changed.configs()
                                 .add(change(name, ConfigChange.Operation.DELETE).value(null)));
         if (changed.configs().isEmpty()) {
-            throw Refusal.bad("Nothing is to change: name settings in set or delete");
+            throw Refusal.bad("No changes were given: list settings in set or delete");
         }
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(changed);
@@ -209,7 +211,7 @@ public final class ConfigsApi {
         return new AlterableConfig().name(name).configOperation((byte) operation.ordinal());
     }
 
-    /// What clients are asked to push.
+    /// Lists the client metrics subscriptions.
     private JsonObject subscriptions(Visitor visitor, Input input) {
         rights.requireOnCluster(visitor, DESCRIBE_CONFIGS);
         Listing listing = Listing.of(input);

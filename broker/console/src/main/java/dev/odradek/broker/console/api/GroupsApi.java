@@ -41,7 +41,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Groups of all kinds: who is in them, how far they are behind, and where they go on.
+/// Console operations for groups of all types: members, lag, offset resets and deletion.
 public final class GroupsApi {
     private final Rights rights;
     private final Topics topics;
@@ -152,7 +152,7 @@ public final class GroupsApi {
         return new JsonObject().with("id", group.id());
     }
 
-    // Resets.
+    // Offset resets.
 
     private JsonObject reset(Visitor visitor, Input input) {
         Item group = groups.find(visitor, input.text("id"));
@@ -203,7 +203,7 @@ public final class GroupsApi {
         wanted.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(partitions);
     }
 
-    /// Where to go on, within what there is.
+    /// Computes the new offset of each partition, clamped to the start and end of its log.
     private SortedMap<Integer, Long> targets(
             Visitor visitor,
             TopicImage topic,
@@ -235,7 +235,7 @@ public final class GroupsApi {
                 long shift = to.number("shift", -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
                 target = (from == null ? start : from) + shift;
             } else {
-                throw Refusal.bad("to needs one of earliest, latest, time, offset and shift");
+                throw Refusal.bad("to must contain one of earliest, latest, time, offset or shift");
             }
             targets.put(partition, Math.clamp(target, start, Math.max(start, end)));
         }

@@ -3,9 +3,9 @@ package dev.odradek.broker.console.api;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// MurmurHash2 by Austin Appleby, by which Kafka's producers find the partition of a key.
+/// MurmurHash2 by Austin Appleby, which Kafka's producers use to map a key to a partition.
 public final class KeyHash {
-    /// Kafka's. Source: its documentation of the default partitioner.
+    /// Kafka's seed. Source: the documentation of its default partitioner.
     private static final int SEED = 0x9747b28c;
 
     private static final int FACTOR = 0x5bd1e995;

@@ -8,23 +8,23 @@ import dev.odradek.metadata.ResourceType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// One thing that the console's pages can ask for, below `/console/api/`.
+/// An operation of the console API, under `/console/api/`.
 ///
-/// @param isPost whether it changes something
+/// @param isPost whether the operation changes state
 /// @param declaredPermissions not enforced here: only the action knows the resources, so it does
 ///   the checks. `NodeConsoleTest` verifies that it requires each of these. Empty if every
 ///   authenticated user may call the operation
 public record Operation(
         boolean isPost, String path, List<Right> declaredPermissions, LaterAction action) {
-    /// To do something to a resource.
+    /// The permission to perform an operation on a resource type.
     public record Right(AclOperation operation, ResourceType resource) {}
 
-    /// Answers with an object of JSON, or throws a `Refusal`; on a worker, which it may hold.
+    /// Returns a JSON object or throws a `ConsoleException`. Runs on a worker, and may block it.
     public interface Action {
         JsonObject answer(Visitor visitor, Input input);
     }
 
-    /// As [Action], for what waits long: no worker is held meanwhile.
+    /// Like [Action], for operations that wait a long time and must not block a worker.
     public interface LaterAction {
         CompletableFuture<JsonObject> answer(Visitor visitor, Input input);
     }

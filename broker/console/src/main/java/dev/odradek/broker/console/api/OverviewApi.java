@@ -35,10 +35,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Who the visitor is, and how the cluster is.
+/// Console operations that describe the current user and the state of the cluster.
 public final class OverviewApi {
-    /// What was found out about the disks is good enough for so long at least, and for so many
-    /// times what it took: with 100,000 partitions that is a part of a second.
+    /// Disk usage is cached for at least this long, and for at least [#DISKS_KEPT_TIMES] times as
+    /// long as it took to compute, which is a fraction of a second with 100,000 partitions.
     private static final long DISKS_KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int DISKS_KEPT_TIMES = 100;
@@ -103,7 +103,8 @@ public final class OverviewApi {
                                 .with("alterConfigs", rights.mayOnCluster(visitor, ALTER_CONFIGS)));
     }
 
-    /// With `after`, which is `changes` of an earlier answer, it waits until there is news.
+    /// If `after` is given, which is the `changes` value of an earlier response, waits until
+    /// something has changed.
     private CompletableFuture<JsonObject> nextOverview(Visitor visitor, Input input) {
         return input.has("after")
                 ? changes.after(input.number("after", 0, Long.MAX_VALUE))
@@ -112,7 +113,7 @@ public final class OverviewApi {
     }
 
     private JsonObject overview(Visitor visitor) {
-        // Before all that it stands for, so that no change is missed.
+        // Read the version before the data that it covers, so that no change is missed.
         long version = changes.version();
         ClusterImage image = node.image();
         boolean seesAll = rights.mayOnCluster(visitor, DESCRIBE);
@@ -157,7 +158,7 @@ public final class OverviewApi {
                             .with("port", address == null ? null : address.port())
                             .with("rack", broker == null ? null : broker.rack())
                             .with("roles", roles)
-                            // Nobody tells brokers whether a controller lives.
+                            // Brokers do not know whether a controller is alive.
                             .with("alive", broker == null ? null : !broker.fenced())
                             .with("leaders", counts.leaders(id))
                             .with("replicas", counts.replicas(id)));
@@ -165,7 +166,7 @@ public final class OverviewApi {
         return nodes;
     }
 
-    /// Where clients of the same listener find the broker, else those of its first.
+    /// Returns the broker's endpoint on the inter-broker listener, or else its first endpoint.
     private @Nullable Endpoint address(BrokerRegistration broker) {
         return broker.endpoint(node.context().interBrokerListener())
                 .orElseGet(() -> broker.endpoints().values().stream().findFirst().orElse(null));

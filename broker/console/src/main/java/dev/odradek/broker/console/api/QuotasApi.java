@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// What clients may use.
+/// Console operations for client quotas.
 public record QuotasApi(NodeRequests requests) {
     private record Quota(QuotaEntity entity, DescribeClientQuotasResponse.EntryData entry) {}
 
@@ -79,7 +79,9 @@ public record QuotasApi(NodeRequests requests) {
         }
         input.texts("delete").forEach(key -> entry.ops().add(new OpData().key(key).remove(true)));
         if (entry.entity().isEmpty() || entry.ops().isEmpty()) {
-            throw Refusal.bad("entity needs user, client-id or ip; set or delete needs a quota");
+            throw Refusal.bad(
+                    "entity must contain user, client-id or ip, and set or delete must contain"
+                            + " a quota");
         }
         var request = new AlterClientQuotasRequest();
         request.entries().add(entry);

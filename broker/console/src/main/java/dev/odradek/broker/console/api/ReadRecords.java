@@ -17,9 +17,9 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The records of a partition from an offset on, as far as they have been read.
+/// The records read so far from one partition, starting at a given offset.
 final class ReadRecords {
-    /// What the records of one batch may decompress to.
+    /// The maximum decompressed size of the records of one batch.
     private static final long DECOMPRESSED_BYTES_MAX = 16L * 1024 * 1024;
 
     private static final byte MAGIC = 2;
@@ -35,13 +35,13 @@ final class ReadRecords {
     private long end = -1;
     private long shownBytes;
 
-    /// @param timestampMs to sort by
-    /// @param sizeBytes of what is shown of key, value and headers
+    /// @param timestampMs the sort key
+    /// @param sizeBytes the size of the displayed parts of the key, value and headers
     record Item(int partition, long offset, long timestampMs, JsonObject json, long sizeBytes) {}
 
-    /// @param limit how many are wanted
-    /// @param bytesMax of keys, values and headers; one record may go beyond
-    /// @param isLast whether the last ones are wanted, not the first
+    /// @param limit the maximum number of records
+    /// @param bytesMax the maximum total size of keys, values and headers; one record may exceed it
+    /// @param isLast whether to keep the last records instead of the first
     ReadRecords(
             String topic,
             int partition,
@@ -77,7 +77,7 @@ final class ReadRecords {
         return items;
     }
 
-    /// Whether there is more to be read that is wanted.
+    /// Whether more records are both available and wanted.
     boolean isOpen() {
         return !isFull() && (end < 0 || nextOffset < end);
     }
@@ -94,21 +94,21 @@ final class ReadRecords {
         }
     }
 
-    /// Takes what a fetch from [#nextOffset()] on has brought.
+    /// Adds the result of a fetch from [#nextOffset()].
     ///
-    /// @throws Refusal when that is an error, or cannot be read
+    /// @throws Refusal if the result is an error or cannot be decoded
     void add(PartitionData data) {
         ErrorCode error = ErrorCode.of(data.errorCode());
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             throw Refusal.of(
                     error,
-                    "Partition "
+                    "Offset "
+                            + nextOffset
+                            + " is out of range for partition "
                             + partition
                             + " of "
                             + topic
-                            + " has no offset "
-                            + nextOffset
-                            + "; read from the earliest or the latest");
+                            + "; read from the earliest or the latest offset");
         }
         Refusal.check(data.errorCode(), null);
         start = data.logStartOffset();
@@ -132,7 +132,7 @@ final class ReadRecords {
                             + partition
                             + " of "
                             + topic
-                            + " cannot be shown (go on after it): "
+                            + " cannot be displayed (continue from a later offset): "
                             + e.getMessage());
         }
     }

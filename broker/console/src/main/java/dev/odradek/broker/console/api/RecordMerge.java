@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Records of several partitions by their time, those of one partition by their offset.
+/// Merges the records of several partitions by timestamp, keeping each partition in offset order.
 final class RecordMerge {
     private static final class Source {
         private final ReadRecords read;
@@ -34,14 +34,14 @@ final class RecordMerge {
         this.sources = reads.stream().map(Source::new).toList();
     }
 
-    /// The first ones, and where to go on.
+    /// Returns the first records and the offsets at which to continue.
     static JsonObject first(Collection<ReadRecords> reads, int limit) {
         var merge = new RecordMerge(reads);
         merge.run(limit, true);
         return merge.answer(merge.merged);
     }
 
-    /// The last ones, and where to go on.
+    /// Returns the last records and the offsets at which to continue.
     static JsonObject last(Collection<ReadRecords> reads, int limit) {
         var merge = new RecordMerge(reads);
         merge.run(Integer.MAX_VALUE, false);
@@ -49,7 +49,8 @@ final class RecordMerge {
         return merge.answer(all.subList(Math.max(0, all.size() - limit), all.size()));
     }
 
-    /// @param inOrder ends where a partition has more to be read first
+    /// @param inOrder whether to stop when a partition runs out of fetched records but has more in
+    ///   its log
     private void run(int limit, boolean inOrder) {
         var byTime =
                 new PriorityQueue<Source>(

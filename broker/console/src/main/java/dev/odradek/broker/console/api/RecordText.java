@@ -13,9 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// Keys, values and headers as pages get them: text where the bytes are UTF-8, else Base64.
+/// Converts keys, values and headers for the console: to text if the bytes are valid UTF-8,
+/// otherwise to Base64.
 public final class RecordText {
-    /// What is longer is cut off.
+    /// Longer data is truncated.
     public static final int SHOWN_BYTES_MAX = 64 * 1024;
 
     private RecordText() {}
@@ -35,9 +36,9 @@ public final class RecordText {
         return isCut ? shown.with("truncated", true).with("bytes", sizeBytes) : shown;
     }
 
-    /// Null where the bytes are something else.
+    /// Decodes the bytes, or returns null if they are not valid UTF-8.
     ///
-    /// @param isCut whether the last character may have lost some of its bytes
+    /// @param isCut whether truncation may have split the last character
     private static @Nullable String text(byte[] bytes, boolean isCut) {
         CharsetDecoder decoder =
                 StandardCharsets.UTF_8
@@ -50,8 +51,8 @@ public final class RecordText {
                 : chars.flip().toString();
     }
 
-    /// The bytes that a visitor means by `{"text":"..."}` or `{"base64":"..."}`; null when the
-    /// field is left out or null.
+    /// Decodes an input field of the form `{"text":"..."}` or `{"base64":"..."}`; returns null if
+    /// the field is absent or null.
     static byte @Nullable [] bytes(Input input, String name) {
         if (!input.has(name)) {
             return null;
@@ -66,9 +67,9 @@ public final class RecordText {
             try {
                 return Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw Refusal.bad(name + " is no Base64: " + e.getMessage());
+                throw Refusal.bad(name + " is not valid Base64: " + e.getMessage());
             }
         }
-        throw Refusal.bad(name + " has to be null, {\"text\":\"...\"} or {\"base64\":\"...\"}");
+        throw Refusal.bad(name + " must be null, {\"text\":\"...\"} or {\"base64\":\"...\"}");
     }
 }

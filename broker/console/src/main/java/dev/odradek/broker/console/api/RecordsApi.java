@@ -44,23 +44,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Reads records as a consumer would, and produces single ones.
+/// Console operations that read records as a consumer would, and produce single records.
 public final class RecordsApi {
     private static final int LIMIT_MAX = 500;
     private static final int LIMIT = 100;
     private static final int WAIT_MS_MAX = 5_000;
 
-    /// Where others lead: fetches of other visitors wait behind this one.
+    /// The maximum wait on a remote leader, where the fetches of other users queue behind this one.
     private static final int WAIT_ELSEWHERE_MS_MAX = 500;
 
     static final int PARTITIONS_MAX = 100;
 
-    /// Of keys, values and headers in one answer.
+    /// The maximum total size of keys, values and headers in one response.
     private static final int SHOWN_BYTES_MAX = 1024 * 1024;
 
     private static final int FETCH_BYTES_MAX = 2 * 1024 * 1024;
 
-    /// How often a partition is asked again for an answer that is not full.
+    /// The maximum number of fetches per partition to fill one response.
     private static final int FETCHES_MAX = 8;
 
     private static final short ACKS_ALL = -1;
@@ -116,7 +116,7 @@ public final class RecordsApi {
         return fetchLater(visitor, topic, reads, waitMs)
                 .thenApply(_ -> {
                     for (int i = 1; i < FETCHES_MAX && fetch(visitor, topic, reads); i++) {
-                        // Until it is full, or nothing is left.
+                        // Fetch until the response is full or no records remain.
                     }
                     if (isOne) {
                         return ofOne(reads.firstEntry().getValue());
@@ -127,7 +127,7 @@ public final class RecordsApi {
                 });
     }
 
-    // Where to begin.
+    // Start offsets.
 
     private Map<Integer, Long> from(Visitor visitor, TopicImage topic, Input input, int limit) {
         if (input.has("from")) {
@@ -141,7 +141,7 @@ public final class RecordsApi {
         var from = new HashMap<Integer, Long>();
         if (input.has("offset")) {
             if (!input.has("partition")) {
-                throw Refusal.bad("offset needs a partition");
+                throw Refusal.bad("offset requires a partition");
             }
             long offset = input.number("offset", 0, Long.MAX_VALUE);
             partitions.forEach(each -> from.put(each, offset));
@@ -164,13 +164,13 @@ public final class RecordsApi {
     private static void checkCount(int partitions) {
         if (partitions > PARTITIONS_MAX) {
             throw Refusal.bad(
-                    "Records of at most "
+                    "Records can be shown for at most "
                             + PARTITIONS_MAX
-                            + " partitions are shown together: choose a partition");
+                            + " partitions at a time; select a partition");
         }
     }
 
-    /// @param text as in `0:12,1:40`
+    /// @param text partition:offset pairs, such as `0:12,1:40`
     private static Map<Integer, Long> places(String text) {
         var from = new HashMap<Integer, Long>();
         for (String place : text.split(",", -1)) {
@@ -183,9 +183,9 @@ public final class RecordsApi {
                     continue;
                 }
             } catch (NumberFormatException _) {
-                // Said below.
+                // Reported below.
             }
-            throw Refusal.bad("from has to be a list as in 0:12,1:40 (partition:offset)");
+            throw Refusal.bad("from must be a list of partition:offset pairs, such as 0:12,1:40");
         }
         checkCount(from.size());
         return from;
@@ -193,7 +193,7 @@ public final class RecordsApi {
 
     // Fetches.
 
-    /// The first fetch, which may wait for records.
+    /// Sends the first fetch, which may wait for records.
     private CompletableFuture<?> fetchLater(
             Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads, int waitMs) {
         Map<Integer, List<Integer>> byLeader = Offsets.byLeader(topic, reads.keySet());
@@ -213,9 +213,9 @@ public final class RecordsApi {
         return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new));
     }
 
-    /// Goes on where something is missing.
+    /// Fetches again for the partitions that need more records.
     ///
-    /// @return whether something was
+    /// @return whether any partition needed more
     private boolean fetch(Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads) {
         List<Integer> open =
                 reads.values().stream()
@@ -256,13 +256,13 @@ public final class RecordsApi {
                         .maxWaitMs(waitMs)
                         .minBytes(waitMs == 0 ? 0 : 1)
                         .maxBytes(FETCH_BYTES_MAX)
-                        // No session.
+                        // No fetch session.
                         .sessionEpoch(-1);
         request.topics().add(asked);
         return request;
     }
 
-    /// Of several leaders one answer after the other is taken.
+    /// Adds a fetch response. Responses from several leaders are added one at a time.
     private static void take(FetchResponse response, Map<Integer, ReadRecords> reads) {
         Refusal.check(response.errorCode(), null);
         synchronized (reads) {
@@ -277,7 +277,7 @@ public final class RecordsApi {
         }
     }
 
-    // Answers.
+    // Responses.
 
     private static JsonObject ofOne(ReadRecords read) {
         return new JsonObject()
@@ -327,14 +327,16 @@ public final class RecordsApi {
         return new JsonObject().with("partition", partition).with("offset", result.baseOffset());
     }
 
-    /// The one that is asked for, else as Kafka's producers choose: by the key, or any.
+    /// Returns the requested partition, or else chooses one as Kafka's producers do: by key hash,
+    /// or at random without a key.
     private int partition(TopicImage topic, Input input, byte @Nullable [] key) {
         int count = topic.partitions().size();
         if (input.has("partition")) {
             return (int) input.number("partition", 0, Integer.MAX_VALUE);
         }
         if (count == 0) {
-            throw Refusal.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " is empty");
+            throw Refusal.of(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " has no partitions");
         }
         return key == null
                 ? random.nextInt(count)

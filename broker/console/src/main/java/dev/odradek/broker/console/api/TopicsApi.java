@@ -51,7 +51,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Topics and their partitions: seen in the node's memory, changed by the controller.
+/// Console operations for topics and their partitions. Reads come from this node's memory, and
+/// changes go through the controller.
 public final class TopicsApi {
     private static final int TIMEOUT_MS = 10_000;
 
@@ -61,7 +62,7 @@ public final class TopicsApi {
     private final Offsets offsets;
     private final NodeRequests requests;
 
-    /// Names of topics with problems.
+    /// The names of topics with offline or under-replicated partitions.
     private final FromTopics<Set<String>> troubled = new FromTopics<>(TopicsApi::troubled);
 
     public TopicsApi(
@@ -148,7 +149,7 @@ public final class TopicsApi {
                 : topic.partitions().values().iterator().next().replicas().size();
     }
 
-    /// Of the replicas here; null when there is none.
+    /// Returns the total size of the topic's replicas on this broker, or null if it has none.
     private @Nullable Long sizeBytes(TopicImage topic) {
         Long sum = null;
         for (int partition : topic.partitions().keySet()) {

@@ -25,14 +25,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Users with passwords that the cluster keeps. Passwords go in, and never out.
+/// Console operations for users with SCRAM credentials. Passwords are accepted but never returned.
 public final class UsersApi {
     private static final int SALT_BYTES = 26;
 
     private final NodeRequests requests;
     private final RandomGenerator random;
 
-    /// @param random nobody can guess what it yields
+    /// @param random a cryptographically strong generator
     public UsersApi(NodeRequests requests, RandomGenerator random) {
         this.requests = requests;
         this.random = random;
@@ -81,7 +81,7 @@ public final class UsersApi {
     private static ScramMechanism mechanism(Input input) {
         ScramMechanism mechanism = ScramMechanism.of(input.text("mechanism"));
         if (mechanism == null) {
-            throw Refusal.bad("mechanism has to be SCRAM-SHA-256 or SCRAM-SHA-512");
+            throw Refusal.bad("mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512");
         }
         return mechanism;
     }

@@ -7,18 +7,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a page wait until there is something new to show, so that a console which was left open
-/// costs a resting node next to nothing. Each change that is noticed makes a new version.
+/// Long polling for the console: a page waits until there is something new to show, so that a
+/// console left open costs an idle node almost nothing. Each detected change increments the
+/// version.
 ///
-/// Thread-safe: all is behind this object's monitor, which is not held when a wait ends.
+/// Thread-safe: all state is guarded by this object's monitor, which is not held while a wait is
+/// completed.
 public final class Changes {
-    /// Proxies commonly give up on an answer after a minute.
+    /// The maximum wait. Proxies commonly time out a response after a minute.
     static final long WAIT_MS_MAX = 54_000;
 
-    /// Each keeps a connection and a place among the console's requests; further ones do not wait.
+    /// The maximum number of waiting requests, each of which holds a connection and counts against
+    /// the console's request limit. Further requests return immediately.
     static final int WAITING_MAX = 16;
 
-    /// A page that does not wait asks as often.
+    /// The number of ticks between checks. A page that does not wait polls at the same rate.
     static final int TICKS_PER_LOOK = 3;
 
     private final BooleanSupplier hasChanged;
@@ -29,13 +32,14 @@ public final class Changes {
 
     private record Wait(long version, long untilNanos, CompletableFuture<Void> end) {}
 
-    /// @param hasChanged since it was asked last; asked by one thread at a time, and must not block
+    /// @param hasChanged reports a change since its previous call; called by one thread at a time,
+    ///   and must not block
     public Changes(BooleanSupplier hasChanged, Clock clock) {
         this.hasChanged = hasChanged;
         this.clock = clock;
     }
 
-    /// Of what there is now; never negative.
+    /// Returns the current version; never negative.
     public synchronized long version() {
         if (hasChanged.getAsBoolean()) {
             version++;
@@ -43,7 +47,8 @@ public final class Changes {
         return version;
     }
 
-    /// Completes at the first look that finds another version than `seen`, or [#WAIT_MS_MAX] gone.
+    /// Returns a future that completes at the first check that finds a version other than `seen`,
+    /// or after [#WAIT_MS_MAX].
     public synchronized CompletableFuture<Void> after(long seen) {
         if (seen != version() || waiting.size() >= WAITING_MAX) {
             return CompletableFuture.completedFuture(null);
@@ -54,7 +59,7 @@ public final class Changes {
         return wait.end();
     }
 
-    /// Ends the waits that are over. To be called about once a second.
+    /// Completes the waits that are due. Call about once a second.
     public void tick() {
         if (!isTimeToLook()) {
             return;
@@ -68,7 +73,8 @@ public final class Changes {
         return !waiting.isEmpty() && ++ticks % TICKS_PER_LOOK == 0;
     }
 
-    /// The oldest is the first to be over, by its version and by its time.
+    /// Removes and returns the oldest wait if it is due. It is always the first to become due, by
+    /// version and by deadline.
     private synchronized @Nullable Wait nextOver() {
         Wait oldest = waiting.peek();
         boolean isOver =

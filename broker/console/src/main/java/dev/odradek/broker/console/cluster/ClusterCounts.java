@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// How many partitions there are, and how they are. Counted when somebody asks and the cluster has
-/// changed, at most once a second for all who look.
+/// Counts partitions by state. The counts are recomputed on demand when the cluster has changed, at
+/// most once a second across all users.
 ///
-/// Thread-safe: all is behind this object's monitor.
+/// Thread-safe: all state is guarded by this object's monitor.
 public final class ClusterCounts {
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -26,7 +26,7 @@ public final class ClusterCounts {
         this.clock = clock;
     }
 
-    /// Not changed any more once it is given out.
+    /// Not modified after it is returned.
     public static final class Counts {
         public int topics;
         public int partitions;
@@ -61,14 +61,14 @@ public final class ClusterCounts {
         }
     }
 
-    /// Replicas that a move is still copying are no trouble.
+    /// Replicas that a reassignment is still adding do not make a partition under-replicated.
     public static boolean isUnderReplicated(PartitionRegistration partition) {
         return partition.isr().size()
                 < partition.replicas().size() - partition.addingReplicas().size();
     }
 
-    /// Of the whole cluster.
-    @SuppressWarnings("ReferenceEquality") // to compare all topics would take longer than to count
+    /// Returns the counts for the whole cluster.
+    @SuppressWarnings("ReferenceEquality") // comparing all topics would take longer than counting
     public synchronized Counts of(TopicsImage topics) {
         long nowNanos = clock.nanoTime();
         if (counted == null || (counted != topics && nowNanos - countedNanos >= KEPT_NANOS)) {
@@ -79,7 +79,7 @@ public final class ClusterCounts {
         return counts;
     }
 
-    /// Of some topics.
+    /// Returns the counts for the given topics.
     public static Counts of(Collection<TopicImage> topics) {
         var counts = new Counts();
         topics.forEach(counts::add);

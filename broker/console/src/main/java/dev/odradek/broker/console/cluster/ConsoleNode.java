@@ -40,14 +40,14 @@ public record ConsoleNode(
         return replication.meters();
     }
 
-    /// The number of requests since the start.
+    /// The number of requests since startup.
     public long requestCount() {
         return context.dispatcher().counts().stream()
                 .mapToLong(RequestDispatcher.RequestCount::requests)
                 .sum();
     }
 
-    /// The number of clients and nodes that are connected.
+    /// The number of connections from clients and other nodes.
     public long connectionCount() {
         return context.listeners().connectionCount();
     }

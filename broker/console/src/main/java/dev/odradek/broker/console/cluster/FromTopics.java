@@ -4,22 +4,22 @@ import dev.odradek.metadata.TopicsImage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What takes a look at every partition of the cluster to find out: done when somebody asks, and
-/// again once topics have changed.
+/// Caches a value that takes a scan of every partition to compute. It is computed on demand, and
+/// again after the topics have changed.
 ///
-/// Thread-safe: whoever comes at the same time may find it out twice.
+/// Thread-safe: concurrent callers may compute the value twice.
 public final class FromTopics<T> {
     private final Function<TopicsImage, T> find;
     private volatile @Nullable Found<T> found;
 
     private record Found<T>(TopicsImage from, T result) {}
 
-    /// @param find yields what is not changed any more
+    /// @param find computes the value, which must not be modified afterwards
     public FromTopics(Function<TopicsImage, T> find) {
         this.find = find;
     }
 
-    @SuppressWarnings("ReferenceEquality") // to compare all topics would take as long
+    @SuppressWarnings("ReferenceEquality") // comparing all topics would take as long as recomputing
     public T of(TopicsImage topics) {
         Found<T> known = found;
         if (known == null || known.from() != topics) {

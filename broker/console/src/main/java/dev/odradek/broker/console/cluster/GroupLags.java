@@ -16,18 +16,18 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// How far groups are behind, in records and in time.
+/// Computes the lag of groups, in records and in time.
 ///
-/// @param committed what they have read
-/// @param offsets where partitions end
+/// @param committed provides the committed offsets
+/// @param offsets provides the end offsets of partitions
 public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
-    /// A time takes a look at the disk; so many are looked up for an answer.
+    /// The maximum number of timestamp lookups per response, because each reads from disk.
     private static final int TIMES_MAX = 200;
 
-    /// Of one group in one partition. Null for what nobody knows.
+    /// The lag of one group on one partition. Unknown values are null.
     ///
-    /// @param records that it has not read
-    /// @param ms age of the next one; known where there is a replica here
+    /// @param records the number of records that the group has not consumed
+    /// @param ms the age of the next unconsumed record; known only if this broker has a replica
     public record Lag(
             TopicPartition partition,
             long committed,
@@ -35,14 +35,15 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             @Nullable Long records,
             @Nullable Long ms) {}
 
-    /// Of one group, by partition.
+    /// Returns the lag of one group for each partition.
     public List<Lag> of(Visitor visitor, Item group) {
         SortedMap<TopicPartition, Place> places = committed.of(visitor, group);
         return lags(places, offsets.ends(places.keySet()), new Times());
     }
 
-    /// Of several groups in all their partitions; without those that nobody knows. Each coordinator
-    /// is asked once for share groups and once for others, and each leader once.
+    /// Returns the total lag of each group, omitting groups whose offsets are unavailable. Each
+    /// coordinator is queried once for share groups and once for other groups, and each leader
+    /// once.
     public Map<String, Lag> sums(Visitor visitor, List<Item> groups) {
         var bySource = new HashMap<Source, List<String>>();
         for (Item group : groups) {
@@ -53,7 +54,7 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             try {
                 places.putAll(committed.of(visitor, source, ids));
             } catch (Refusal _) {
-                // The list is good without.
+                // The group list is still useful without these lags.
             }
         });
         Set<TopicPartition> partitions = new HashSet<>();
@@ -89,7 +90,7 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
         return lags;
     }
 
-    /// All records, and the oldest one.
+    /// Adds the record lags and takes the larger time lag.
     private static Lag sum(Lag one, Lag other) {
         boolean isKnown = one.records() != null && other.records() != null;
         boolean hasTimes = one.ms() != null && other.ms() != null;
@@ -105,21 +106,21 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
         return known == null ? 0 : known;
     }
 
-    /// Ages of records, for one answer.
+    /// Looks up the ages of records for one response.
     private final class Times {
         private final long nowMs = node.clock().wallMs();
         private final Map<GroupPlace, Long> known = new HashMap<>();
 
         private record GroupPlace(TopicPartition partition, long offset) {}
 
-        /// How long ago a record was written; null where there is no replica here, and for those
-        /// after too many.
+        /// Returns the age of a record in ms, or null if this broker has no replica or the lookup
+        /// limit has been reached.
         @Nullable Long of(TopicPartition partition, long offset) {
             Partition here = node.partitions().get(partition);
             if (here == null) {
                 return null;
             }
-            // What retention has deleted will not be read.
+            // Records that retention has deleted will never be consumed.
             var place = new GroupPlace(partition, Math.max(offset, here.log().logStartOffset()));
             Long writtenMs = known.get(place);
             if (writtenMs == null && known.size() < TIMES_MAX) {
@@ -138,7 +139,7 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             try {
                 return here.read(log -> log.timestampAt(offset)).longValue();
             } catch (LogFailureException _) {
-                // The log has told of it.
+                // The log has already reported the failure.
                 return -1;
             }
         }

@@ -2,13 +2,14 @@ package dev.odradek.broker.console.cluster;
 
 import java.util.List;
 
-/// The groups that a visitor may know of, as the brokers told them.
+/// The groups that a user may describe, as reported by the brokers.
 ///
-/// @param items by id
-/// @param missing brokers that did not answer
+/// @param items the groups, sorted by ID
+/// @param missing the brokers that did not respond
 public record GroupListing(List<Item> items, List<Integer> missing, long nanos) {
     /// @param type `classic`, `consumer`, `share` or `streams`
-    /// @param protocol `consumer` for groups of consumers; whatever else its members say
-    /// @param coordinator the broker that knows all of it
+    /// @param protocol `consumer` for groups of consumers, otherwise the protocol type that the
+    ///   members report
+    /// @param coordinator the ID of the coordinator broker
     public record Item(String id, String type, String state, String protocol, int coordinator) {}
 }

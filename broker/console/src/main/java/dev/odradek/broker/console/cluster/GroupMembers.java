@@ -26,14 +26,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who is in a group and has which partitions, of each kind of group in the same form.
+/// Describes the members of a group and their assignments, in the same form for every group type.
 public record GroupMembers(NodeRequests requests, Visitor visitor) {
     /// The state of a group without members. Source: Kafka GroupState.
     private static final String EMPTY = "Empty";
 
-    /// What a coordinator says of a group.
+    /// A coordinator's description of a group.
     ///
-    /// @param members in the form of the console, made when somebody looks
+    /// @param members the members in the console's format, built on demand
     private record Described(
             String groupId,
             short errorCode,
@@ -55,7 +55,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
         }
     }
 
-    /// @throws Refusal when the coordinator does not tell
+    /// @throws Refusal if the coordinator returns an error or does not respond
     public List<JsonObject> of(Item group) {
         var where = new Coordinated(group.coordinator(), group.type());
         Described found = describe(where, List.of(group.id())).getFirst();
@@ -65,8 +65,8 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
 
     private record Coordinated(int coordinator, String type) {}
 
-    /// How many there are in each of several groups; without those that nobody tells. Each
-    /// coordinator is asked once for each type.
+    /// Returns the member count of each group, omitting groups that could not be described. Each
+    /// coordinator is queried once per group type.
     public Map<String, Integer> counts(List<Item> groups) {
         var counts = new HashMap<String, Integer>();
         var asked = new LinkedHashMap<Coordinated, List<String>>();
@@ -88,7 +88,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                     }
                 }
             } catch (Refusal _) {
-                // The list is good without.
+                // The group list is still useful without these counts.
             }
         });
         return counts;
@@ -210,7 +210,8 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                         ShareGroupDescribeResponse.TopicPartitions::partitions));
     }
 
-    /// Its tasks, and as its partitions those that the active ones read.
+    /// Describes a streams member: its tasks, and as its partitions those that its active tasks
+    /// read.
     private static JsonObject streams(
             StreamsGroupDescribeResponse.@Nullable Topology topology,
             StreamsGroupDescribeResponse.Member member) {
@@ -234,7 +235,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                 .with("tasks", byRole);
     }
 
-    /// The topics that a subtopology reads; none while the topology waits for its topics.
+    /// Returns the topics that a subtopology reads; empty while the topology waits for its topics.
     private static List<String> sources(
             StreamsGroupDescribeResponse.@Nullable Topology topology, String subtopologyId) {
         var subtopologies = topology == null ? null : topology.subtopologies();
@@ -250,7 +251,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
         return topics;
     }
 
-    /// As the application's log has them: `1_0` is partition 0 of subtopology 1.
+    /// Formats task IDs as Kafka Streams logs them: `1_0` is partition 0 of subtopology 1.
     private static List<String> names(List<TaskIds> tasks) {
         return tasks.stream()
                 .sorted(Comparator.comparing(TaskIds::subtopologyId))
@@ -261,7 +262,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                 .toList();
     }
 
-    /// In the order of their names.
+    /// Formats an assignment, sorted by topic name.
     private static <P> List<JsonObject> partitions(
             List<P> parts, Function<P, String> name, Function<P, List<Integer>> numbers) {
         return parts.stream()
@@ -283,7 +284,7 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                 .with("id", id)
                 .with("instanceId", instanceId)
                 .with("clientId", clientId)
-                // Kafka writes addresses as Java does.
+                // Kafka formats addresses as InetAddress.toString does, with a leading slash.
                 .with("host", host.startsWith("/") ? host.substring(1) : host)
                 .with("assignment", assignment);
     }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What groups have committed; of share groups, from where on they read.
+/// Reads and sets the committed offsets of groups, or the start offsets of share groups.
 public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) {
     private static final String NO_MEMBER = "";
     private static final int NO_GENERATION = -1;
@@ -37,26 +37,26 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    /// Where a group is in a partition.
+    /// The position of a group in a partition.
     ///
-    /// @param lag as the coordinator of a share group tells it, since records after the offset may
-    ///   be done already; else null
+    /// @param lag the lag that the coordinator reports for a share group, where records after the
+    ///   offset may already be acknowledged; otherwise null
     public record Place(long offset, @Nullable Long lag) {}
 
-    /// Of one group.
+    /// Returns the positions of one group.
     public SortedMap<TopicPartition, Place> of(Visitor visitor, Item group) {
         return of(visitor, Source.of(group), List.of(group.id()))
                 .getOrDefault(group.id(), new TreeMap<>(ORDER));
     }
 
-    /// What groups have in common whose offsets one request tells.
+    /// Identifies the groups whose offsets can be fetched in one request.
     record Source(int coordinator, boolean isShare) {
         static Source of(Item group) {
             return new Source(group.coordinator(), group.type().equals("share"));
         }
     }
 
-    /// Of several groups, by their ids.
+    /// Returns the positions of several groups, by group ID.
     public Map<String, SortedMap<TopicPartition, Place>> of(
             Visitor visitor, Source source, List<String> ids) {
         return source.isShare()
@@ -95,7 +95,8 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         return committed;
     }
 
-    /// Newer versions name topics by their ids alone. Null for a topic that is gone.
+    /// Resolves the topic name, because newer versions identify topics only by ID. Returns null if
+    /// the topic was deleted.
     private @Nullable String name(String name, Uuid id) {
         if (!name.isEmpty()) {
             return name;
@@ -137,9 +138,9 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         return offsets;
     }
 
-    /// Has a group without members read from elsewhere.
+    /// Sets the offsets of a group without members.
     ///
-    /// @throws Refusal when one of them cannot be set
+    /// @throws Refusal if an offset cannot be set
     public void set(Visitor visitor, Item group, Map<TopicPartition, Long> offsets) {
         if (group.type().equals("share")) {
             setShareGroup(visitor, group, offsets);
@@ -205,7 +206,9 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.NON_EMPTY_GROUP) {
             throw Refusal.of(
                     error,
-                    "Group " + group.id() + " has members, which know better: stop them first");
+                    "Group "
+                            + group.id()
+                            + " has active members; stop them before resetting offsets");
         }
         Refusal.check(code, message);
     }

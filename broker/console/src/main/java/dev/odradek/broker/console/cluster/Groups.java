@@ -18,13 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the groups of all brokers for a visitor. Each broker tells those that it coordinates, and
-/// the authorizer leaves out what the visitor may not know of.
+/// Lists the groups of all brokers for a user. Each broker returns the groups that it coordinates,
+/// and the authorizer filters out those that the user may not describe.
 public final class Groups {
-    /// What a visitor saw a moment ago is good enough to find a group.
+    /// How long a user's cached listing is used to look up a group.
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// Their number is asked for again and again, and each broker lists all its groups for it.
+    /// How long a cached listing is used for the group count, which is polled often and requires
+    /// every broker to list all its groups.
     private static final long COUNT_KEPT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final ConsoleNode node;
@@ -37,7 +38,7 @@ public final class Groups {
         this.clock = node.clock();
     }
 
-    /// At most some seconds old.
+    /// Returns the number of groups, which may be some seconds out of date.
     public int count(Visitor visitor) {
         return listing(visitor, COUNT_KEPT_NANOS).items().size();
     }
@@ -49,10 +50,10 @@ public final class Groups {
                 : known;
     }
 
-    /// @throws Refusal when there is none for the visitor
+    /// @throws Refusal if the group does not exist or the user may not describe it
     public Item find(Visitor visitor, String id) {
         Item known = find(listing(visitor, KEPT_NANOS), id);
-        // It may be new.
+        // The group may be newer than the cached listing.
         Item found = known == null ? find(list(visitor), id) : known;
         if (found == null) {
             throw Refusal.noGroup(id);
@@ -69,14 +70,14 @@ public final class Groups {
         return null;
     }
 
-    /// Forgets what a visitor saw, as he has changed it.
+    /// Discards the user's cached listing after the user has changed a group.
     public void changed(Visitor visitor) {
         visitor.groups(null);
     }
 
-    /// As they are now.
+    /// Lists the groups, bypassing the cache.
     ///
-    /// @throws Refusal when the visitor's quota is used up
+    /// @throws Refusal if the user's quota is exceeded
     public GroupListing list(Visitor visitor) {
         Map<Integer, CompletableFuture<Pending<ListGroupsResponse>>> asked = new LinkedHashMap<>();
         for (BrokerRegistration broker : node.image().brokers().values()) {

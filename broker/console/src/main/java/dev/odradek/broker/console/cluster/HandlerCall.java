@@ -15,23 +15,23 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// A request of a visitor that a handler of this node answers, as if it had come through a socket.
+/// A console user's request that a local handler serves as if it had arrived on a socket.
 ///
-/// @param <R> the response
+/// @param <R> the response type
 final class HandlerCall<R extends Message> implements ResponseSlot {
     private final Visitor visitor;
     private final Api<?, R> api;
     private final short version;
     private final CompletableFuture<Pending<R>> pending;
 
-    /// A response that may still have to be read: not on an event loop, as that may wait for a
-    /// disk.
+    /// A response that has yet to be read. Reading may block on a disk, so it must not run on an
+    /// event loop.
     interface Pending<R> {
         R read();
     }
 
-    /// @param pending completed with the response, or with a [Refusal]; whoever does not want to
-    ///   wait any longer may do so before
+    /// @param pending completed with the response or with a [Refusal]; a caller that stops waiting
+    ///   may complete it earlier
     HandlerCall(
             Visitor visitor, Api<?, R> api, short version, CompletableFuture<Pending<R>> pending) {
         this.visitor = visitor;
@@ -40,7 +40,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         this.pending = pending;
     }
 
-    /// The frame lies in the heap.
+    /// The frame is on the heap and needs no release.
     @Override
     public void releaseFrame() {}
 
@@ -58,7 +58,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
 
     @Override
     public void nothing() {
-        fail(ErrorCode.UNKNOWN_SERVER_ERROR, "There is no answer to this");
+        fail(ErrorCode.UNKNOWN_SERVER_ERROR, "The request produced no response");
     }
 
     @Override
@@ -66,7 +66,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         if (reason == CloseReason.MALFORMED || reason == CloseReason.UNSUPPORTED_API) {
             fail(ErrorCode.INVALID_REQUEST, detail);
         } else {
-            fail(ErrorCode.UNKNOWN_SERVER_ERROR, "The request failed; the node's log says why");
+            fail(ErrorCode.UNKNOWN_SERVER_ERROR, "The request failed; see the server log");
         }
     }
 
@@ -80,7 +80,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
             frame = WholeAnswer.read(answer);
         } catch (IOException e) {
             throw Refusal.of(
-                    ErrorCode.KAFKA_STORAGE_ERROR, "Records could not be read: " + e.getMessage());
+                    ErrorCode.KAFKA_STORAGE_ERROR, "Could not read records: " + e.getMessage());
         }
         var reader = new MessageReader(frame);
         var _ = ResponseFrames.readHeader(reader, api, version);

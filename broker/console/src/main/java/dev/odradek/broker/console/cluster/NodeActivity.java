@@ -4,9 +4,9 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.metadata.ClusterImage;
 
-/// Tells a node that works from one that rests: records flow, clients come or go, or the cluster
-/// changes. Requests alone do not count, for nodes ask each other all the time.
-@OwnedBy("the monitor of Changes")
+/// Distinguishes an active node from an idle one: records flow, clients connect or disconnect, or
+/// the cluster changes. Requests alone do not count, because nodes exchange requests constantly.
+@OwnedBy("the monitor of ChangeWatcher")
 public final class NodeActivity {
     private final ConsoleNode node;
     private ClusterImage image = ClusterImage.EMPTY;
@@ -18,8 +18,8 @@ public final class NodeActivity {
         this.node = node;
     }
 
-    /// Since the last call.
-    @SuppressWarnings("ReferenceEquality") // topics that are unchanged are the same object
+    /// Returns whether there was activity since the last call.
+    @SuppressWarnings("ReferenceEquality") // an unchanged topics image is the same object
     public boolean hasChanged() {
         ClusterImage imageNow = node.image();
         int controllerIdNow = node.context().controllerId();

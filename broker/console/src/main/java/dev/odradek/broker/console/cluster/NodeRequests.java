@@ -35,13 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Has Kafka requests of visitors answered: here by the handlers that clients have, with the
-/// visitor's rights and quotas; by other brokers in the name of this one, after this one's
-/// authorizer has agreed.
+/// Executes Kafka requests for console users. Local requests go through the same handlers as client
+/// requests, with the user's permissions and quotas. Requests to other brokers are sent as this
+/// broker, after the local authorizer has allowed them.
 ///
-/// Threads: any but event loops.
+/// Threads: any except event loops.
 public final class NodeRequests {
-    /// How long an answer may take, besides what a request is meant to wait.
+    /// The response timeout, in addition to the time that a request is meant to wait.
     static final int TIMEOUT_MS = 15_000;
 
     private final int brokerId;
@@ -54,7 +54,7 @@ public final class NodeRequests {
     private final TaskQueue timer;
     private final Clock clock;
 
-    /// @param brokerId of this node
+    /// @param brokerId the ID of this node
     public NodeRequests(
             int brokerId,
             String interBrokerListener,
@@ -80,24 +80,24 @@ public final class NodeRequests {
         return brokerId;
     }
 
-    /// Asks this node, and waits.
+    /// Sends a request to this node and waits for the response.
     ///
-    /// @throws Refusal when there is no answer
+    /// @throws Refusal if there is no response
     public <Q extends Message, R extends Message> R ask(Visitor visitor, Api<Q, R> api, Q request) {
         return await(begin(visitor, brokerId, api, request));
     }
 
-    /// Asks a broker, and waits.
+    /// Sends a request to a broker and waits for the response.
     ///
-    /// @throws Refusal when there is no answer
+    /// @throws Refusal if there is no response
     public <Q extends Message, R extends Message> R askAt(
             int broker, Visitor visitor, Api<Q, R> api, Q request) {
         return await(begin(visitor, broker, api, request));
     }
 
-    /// Asks a broker, and holds no thread meanwhile. The answer comes on a worker.
+    /// Sends a request to a broker without blocking. The future completes on a worker.
     ///
-    /// @param waitMs what the request is meant to wait
+    /// @param waitMs the time that the request is meant to wait
     public <Q extends Message, R extends Message> CompletableFuture<R> askLater(
             int broker, Visitor visitor, Api<Q, R> api, Q request, int waitMs) {
         CompletableFuture<Pending<R>> pending = begin(visitor, broker, api, request);
@@ -108,14 +108,14 @@ public final class NodeRequests {
         return pending.thenApplyAsync(Pending::read, workers::execute);
     }
 
-    /// Waits for what [#begin] began.
+    /// Waits for a request that [#begin] started.
     ///
-    /// @throws Refusal when there is no answer
+    /// @throws Refusal if there is no response
     <R> R await(CompletableFuture<Pending<R>> pending) {
         return await(pending, TIMEOUT_MS);
     }
 
-    /// The same with less patience, for what a page can do without.
+    /// Waits with a custom timeout, for data that is optional on a page.
     <R> R await(CompletableFuture<Pending<R>> pending, long timeoutMs) {
         try {
             return pending.get(timeoutMs, TimeUnit.MILLISECONDS).read();
@@ -133,17 +133,19 @@ public final class NodeRequests {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             pending.completeExceptionally(noAnswer());
-            throw Refusal.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node stops");
+            throw Refusal.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down");
         }
     }
 
     private static Refusal noAnswer() {
         return Refusal.of(
                 ErrorCode.REQUEST_TIMED_OUT,
-                "There was no answer within " + TIMEOUT_MS / 1000 + " s; look whether it was done");
+                "The request timed out after "
+                        + TIMEOUT_MS / 1000
+                        + " s; check whether it took effect");
     }
 
-    /// Asks a broker. Whatever is begun has to be awaited.
+    /// Sends a request to a broker. The caller must await the result.
     <Q extends Message, R extends Message> CompletableFuture<Pending<R>> begin(
             Visitor visitor, int broker, Api<Q, R> api, Q request) {
         long throttledMs = visitor.throttledMs();
@@ -151,7 +153,7 @@ public final class NodeRequests {
             return CompletableFuture.failedFuture(
                     Refusal.of(
                             ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                            "Your quota is used up for another " + throttledMs + " ms"));
+                            "Quota exceeded; try again in " + throttledMs + " ms"));
         }
         return broker == brokerId
                 ? beginHere(visitor, api, request)
@@ -162,7 +164,7 @@ public final class NodeRequests {
             Visitor visitor, Api<Q, R> api, Q request) {
         RequestHandler<?, ?> handler = dispatcher.handler(ListenerRole.BROKER, api.key());
         if (handler == null) {
-            throw new IllegalStateException("nobody answers " + api);
+            throw new IllegalStateException("No handler for " + api);
         }
         short version = handler.versions().highest();
         ByteBuf frame = frame(api, version, request);
@@ -185,7 +187,8 @@ public final class NodeRequests {
         if (parts.size() == 1 && parts.getFirst() instanceof FramePart.Bytes(ByteBuf frame)) {
             return frame.skipBytes(Integer.BYTES);
         }
-        throw new IllegalArgumentException("a " + api + " request has records outside of memory");
+        throw new IllegalArgumentException(
+                "The " + api + " request has records that are not in memory");
     }
 
     private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginThere(
@@ -199,7 +202,7 @@ public final class NodeRequests {
             return CompletableFuture.failedFuture(
                     Refusal.of(
                             ErrorCode.BROKER_NOT_AVAILABLE,
-                            "Broker " + broker + ", which knows this, is not there"));
+                            "Broker " + broker + " is not available"));
         }
         AuthorizationResult<R> checked = rights.check(visitor, api, request);
         R refusal = checked.refusal();
@@ -207,7 +210,8 @@ public final class NodeRequests {
             return CompletableFuture.completedFuture(() -> refusal);
         }
         var pending = new CompletableFuture<Pending<R>>();
-        // Answers come in order, and fetches may wait for records.
+        // Responses arrive in order and a fetch may wait for records, so fetches have their own
+        // channel.
         String purpose = api.equals(Apis.FETCH) ? Purposes.CONSOLE_FETCH : Purposes.CONSOLE;
         peers.channel(purpose, endpoint.address())
                 .send(
@@ -222,14 +226,15 @@ public final class NodeRequests {
                                 pending.completeExceptionally(
                                         Refusal.of(
                                                 ErrorCode.BROKER_NOT_AVAILABLE,
-                                                "Broker " + broker + " did not answer"));
+                                                "Broker " + broker + " did not respond"));
                             }
                         });
         return pending;
     }
 
-    /// Makes what came from another broker complete: records are gone with the frame, and new
-    /// versions name topics by their ids alone, which the authorizer does not know.
+    /// Prepares a response from another broker. Copies its records, which are released with the
+    /// frame, and fills in topic names, because newer versions carry only topic IDs and the
+    /// authorizer needs names.
     private void complete(Message response) {
         if (response instanceof FetchResponse fetched) {
             for (var topic : fetched.responses()) {

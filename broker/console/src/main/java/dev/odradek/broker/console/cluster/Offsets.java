@@ -25,8 +25,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Where partitions begin and end, and where they are at a time. What has a replica here is told
-/// from memory, all else by its leader.
+/// Looks up the start and end offsets of partitions, and offsets by timestamp. Partitions with a
+/// local replica are read from memory, and the others from their leaders.
 public final class Offsets {
     public static final Range UNKNOWN = new Range(null, null);
 
@@ -42,12 +42,12 @@ public final class Offsets {
         this.requests = requests;
     }
 
-    /// Null for what nobody knows at the moment.
+    /// The offsets of a partition; null if currently unknown.
     ///
-    /// @param end offset after the last record that consumers may read
+    /// @param end the offset after the last record that consumers may read
     public record Range(@Nullable Long start, @Nullable Long end) {}
 
-    /// Of partitions of one topic, by their numbers.
+    /// Returns the ranges of one topic's partitions, by partition index.
     public Map<Integer, Range> ranges(TopicImage topic, Collection<Integer> partitions) {
         var ranges = new HashMap<Integer, Range>();
         var elsewhere = new ArrayList<TopicPartition>();
@@ -65,7 +65,7 @@ public final class Offsets {
         return ranges;
     }
 
-    /// Where partitions end, as far as somebody tells in time.
+    /// Returns the end offsets of partitions, omitting those whose leader does not respond in time.
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
         var ends = new ConcurrentHashMap<TopicPartition, Long>();
         var elsewhere = new ArrayList<TopicPartition>();
@@ -100,11 +100,11 @@ public final class Offsets {
         return ends;
     }
 
-    /// Asks the leaders of partitions for the first offset at or after a time.
+    /// Queries the partition leaders for the first offset at or after a timestamp.
     ///
-    /// @param timestampMs or one of the constants of [dev.odradek.log.OffsetForTime]
-    /// @return without partitions that have nothing so late
-    /// @throws Refusal when one of them cannot be told
+    /// @param timestampMs a timestamp, or one of the constants of [dev.odradek.log.OffsetForTime]
+    /// @return the offsets, omitting partitions without such a record
+    /// @throws Refusal if a lookup fails
     public Map<Integer, Long> at(
             Visitor visitor, TopicImage topic, Collection<Integer> partitions, long timestampMs) {
         var pending = new ArrayList<CompletableFuture<Pending<ListOffsetsResponse>>>();
@@ -144,9 +144,9 @@ public final class Offsets {
         return request;
     }
 
-    /// The numbers of partitions by the broker that leads them.
+    /// Groups partition indexes by leader.
     ///
-    /// @throws Refusal when there is no such partition, or it has no leader
+    /// @throws Refusal if a partition does not exist or has no leader
     public static Map<Integer, List<Integer>> byLeader(
             TopicImage topic, Collection<Integer> partitions) {
         var byLeader = new LinkedHashMap<Integer, List<Integer>>();

@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// How large some replicas are, as their brokers have told.
+/// The sizes of a set of replicas, as reported by their brokers.
 public final class ReplicaSizes {
-    /// For all brokers together: one that hangs must not keep anybody from cancelling a move to it.
+    /// The timeout for all brokers together. A broker that hangs must not keep a user from
+    /// canceling a reassignment to it.
     private static final long PATIENCE_MS = 1_000;
 
     private final Map<Replica, Long> sizes = new HashMap<>();
@@ -25,7 +26,7 @@ public final class ReplicaSizes {
 
     private ReplicaSizes() {}
 
-    /// Asks each broker once, all at the same time. Takes `Describe` on the cluster.
+    /// Queries each broker once, in parallel. Requires `Describe` on the cluster.
     public static ReplicaSizes ask(
             NodeRequests requests, Clock clock, Visitor visitor, List<Replica> replicas) {
         var asked = new HashMap<Integer, CompletableFuture<Pending<DescribeLogDirsResponse>>>();
@@ -42,7 +43,7 @@ public final class ReplicaSizes {
             try {
                 found.add(broker, requests.await(pending, untilMs - clock.monotonicMs()));
             } catch (Refusal _) {
-                // Its sizes are shown as unknown.
+                // This broker's sizes are shown as unknown.
             }
         });
         return found;
@@ -73,7 +74,7 @@ public final class ReplicaSizes {
         }
     }
 
-    /// Null where its broker has not answered, or has no such log yet.
+    /// Returns the size, or null if the broker did not respond or does not have the log yet.
     public @Nullable Long bytes(Replica replica) {
         return sizes.get(replica);
     }

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// What visitors may do, as the node's authorizer says.
+/// Checks the permissions of console users with the node's authorizer.
 ///
-/// Threads: any but event loops, as the authorizer may block.
+/// Threads: any except event loops, because the authorizer may block.
 public record Rights(Authorization authorization) {
     public boolean may(
             Visitor visitor, AclOperation operation, ResourceType resource, String name) {
@@ -32,18 +32,18 @@ public record Rights(Authorization authorization) {
         return may(visitor, operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
 
-    /// Another number than before when rights may have changed.
+    /// Returns a counter that changes whenever permissions may have changed.
     long changes(Visitor visitor) {
         return authorization.changes(visitor.connection().role());
     }
 
-    /// Whether there can be such a resource to which the visitor may do this.
+    /// Whether the user may perform the operation on at least one possible resource of this type.
     public boolean maySome(Visitor visitor, AclOperation operation, ResourceType resource) {
         return ask(
                 visitor, () -> authorization.allowsSome(visitor.context(0), operation, resource));
     }
 
-    /// Those of a list to whose resources the visitor may do this.
+    /// Returns the elements on whose resources the user may perform the operation.
     <T> List<T> allowed(
             Visitor visitor,
             AclOperation operation,
@@ -55,7 +55,7 @@ public record Rights(Authorization authorization) {
                 () -> authorization.filter(visitor.context(0), operation, resource, all, name));
     }
 
-    /// Has something asked where the authorizer may block, and waits for the answer.
+    /// Runs a check on a thread where the authorizer may block, and waits for the result.
     private <T> T ask(Visitor visitor, Supplier<T> question) {
         var answer = new CompletableFuture<T>();
         authorization.run(
@@ -74,10 +74,10 @@ public record Rights(Authorization authorization) {
                     ? known
                     : new IllegalStateException(e.getCause());
         } catch (TimeoutException _) {
-            throw unknown("the authorizer did not answer in time");
+            throw unknown("the authorizer timed out");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw unknown("the node stops");
+            throw unknown("the node is shutting down");
         }
     }
 
@@ -94,36 +94,36 @@ public record Rights(Authorization authorization) {
                                 request));
     }
 
-    /// Takes out of the answer to such a request what the visitor may not see.
+    /// Filters the response to such a request, removing what the user may not see.
     <R extends Message> R complete(Visitor visitor, AuthorizationResult<R> checked, R response) {
         return checked.isWhole() ? response : ask(visitor, () -> checked.complete(response));
     }
 
-    /// @throws Refusal when the visitor may not
+    /// @throws Refusal if the user lacks the permission
     public void require(
             Visitor visitor, AclOperation operation, ResourceType resource, String name) {
         if (!may(visitor, operation, resource, name)) {
             throw Refusal.of(
                     resource.refusal(),
-                    "You may not do this: it takes the operation "
+                    "Access denied: this requires the "
                             + operation
-                            + " on "
+                            + " permission on "
                             + resource
                             + " "
                             + name);
         }
     }
 
-    /// As [#require], for the cluster.
+    /// Like [#require], for the cluster resource.
     public void requireOnCluster(Visitor visitor, AclOperation operation) {
         require(visitor, operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     }
 
-    /// Nobody can tell what the visitor may do.
+    /// Returns the error for a permission check that could not be completed.
     public static Refusal unknown(String reason) {
         return Refusal.with(
                 Refusal.UNAVAILABLE,
                 ErrorCode.UNKNOWN_SERVER_ERROR,
-                "Nobody can tell whether you may do this: " + reason);
+                "Could not authorize the request: " + reason);
     }
 }

@@ -11,18 +11,19 @@ import dev.odradek.metadata.TopicsImage;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The topics that a visitor may know of. Others do not exist for him.
+/// The topics that a user may describe. Other topics appear not to exist.
 public final class Topics {
     private final ConsoleNode node;
     private final Rights rights;
     private final ClusterCounts counts;
 
-    /// What a visitor may know of, as long as neither topics nor rights change.
+    /// The topics that a user may describe, valid until topics or permissions change.
     ///
-    /// @param list by name
-    /// @param counts of that list, which few pages need
+    /// @param list the topics, sorted by name
+    /// @param counts the counts for `list`, computed lazily because few pages need them
     record Seen(TopicsImage of, long rights, List<TopicImage> list, FromTopics<Counts> counts) {
-        @SuppressWarnings("ReferenceEquality") // to compare all topics would take longer
+        @SuppressWarnings(
+                "ReferenceEquality") // comparing all topics would take longer than recomputing
         boolean isOf(TopicsImage topics, long changes) {
             return of == topics && rights == changes;
         }
@@ -34,7 +35,7 @@ public final class Topics {
         this.counts = new ClusterCounts(node.clock());
     }
 
-    /// @throws Refusal when there is none for the visitor
+    /// @throws Refusal if the topic does not exist or the user may not describe it
     public TopicImage find(Visitor visitor, String name) {
         TopicImage topic = node.image().topics().topic(name);
         if (topic == null || !rights.may(visitor, DESCRIBE, TOPIC, name)) {
@@ -43,7 +44,7 @@ public final class Topics {
         return topic;
     }
 
-    /// By name.
+    /// Returns the matching topics that the user may describe, sorted by name.
     public List<TopicImage> all(
             Visitor visitor, ClusterImage image, Predicate<TopicImage> isWanted) {
         return (rights.authorization().isEnabled()
@@ -75,7 +76,7 @@ public final class Topics {
         return known;
     }
 
-    /// @param seesAll whether the visitor may know how many there are
+    /// @param seesAll whether the user may see the counts for the whole cluster
     public Counts counts(Visitor visitor, ClusterImage image, boolean seesAll) {
         return seesAll
                 ? counts.of(image.topics())

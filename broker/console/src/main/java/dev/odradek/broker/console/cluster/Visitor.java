@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any.
 public final class Visitor {
-    /// What he calls himself, in logs and for quotas.
+    /// The client ID of console requests, in logs and for quotas.
     static final String CLIENT_ID = "odradek-console";
 
     private final ConnectionState connection;
@@ -20,13 +20,13 @@ public final class Visitor {
     private final Clock clock;
     private volatile long throttledUntilNanos;
 
-    /// The groups that he saw last; [GroupListing] says for how long.
+    /// The user's most recent group listing, which records when it was taken.
     private volatile @Nullable GroupListing groups;
 
-    /// The topics that he may know of, as found out last.
+    /// The cached topics that the user may describe.
     private volatile Topics.@Nullable Seen topics;
 
-    /// A visitor without a password.
+    /// Creates a user who did not log in with a password.
     public Visitor(ConnectionState connection, Clock clock) {
         this(connection, null, clock);
     }
@@ -46,7 +46,7 @@ public final class Visitor {
         return connection;
     }
 
-    /// Null unless the visitor logged in with a password.
+    /// Null unless the user logged in with a password.
     public @Nullable Identity identity() {
         return identity;
     }
@@ -56,7 +56,7 @@ public final class Visitor {
         return !connection.isOpen() || (identity != null && identity.password().hasEnded());
     }
 
-    /// As in `User:alice`; null for somebody who did not log in.
+    /// The principal, such as `User:alice`; null for an anonymous user.
     public @Nullable String name() {
         return connection.hasLoggedIn() ? connection.principal().toString() : null;
     }
@@ -65,12 +65,12 @@ public final class Visitor {
         return new RequestContext((short) apiVersion, 0, CLIENT_ID, clock.nanoTime(), connection);
     }
 
-    /// His quota is used up for so long.
+    /// Throttles the user for `timeMs` after a quota violation.
     void throttle(int timeMs) {
         throttledUntilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeMs);
     }
 
-    /// How long he still has to wait for his quota; 0 when he need not.
+    /// Returns the remaining throttle time in ms, or 0.
     long throttledMs() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(throttledUntilNanos - clock.nanoTime()));
     }
@@ -91,7 +91,7 @@ public final class Visitor {
         topics = seen;
     }
 
-    /// He has gone.
+    /// Closes the user's connection when the session ends.
     public void leave() {
         connection.loop().tryExecute(connection::closed);
     }

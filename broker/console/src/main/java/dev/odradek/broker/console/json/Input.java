@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a visitor asks for: the parameters of an address, or a JSON object. Each getter throws a
-/// [Refusal] that names the field and what it takes.
+/// The input of a request: the query parameters of its URL, or a JSON object. On invalid input,
+/// each getter throws a [Refusal] that names the field and its valid values.
 public record Input(Map<String, Object> fields) {
     static final Input NONE = new Input(Map.of());
 
-    /// Of each parameter the first value.
+    /// Uses the first value of each query parameter.
     public static Input of(Map<String, List<String>> query) {
         var fields = new HashMap<String, Object>();
         query.forEach((name, values) -> fields.put(name, values.getFirst()));
         return new Input(fields);
     }
 
-    /// @param json an object
+    /// @param json a JSON object
     public static Input of(String json) {
         try {
             return new Input(Json.object(json));
         } catch (IllegalArgumentException e) {
-            throw Refusal.bad("The body has to be a JSON object: " + e.getMessage());
+            throw Refusal.bad("The request body must be a JSON object: " + e.getMessage());
         }
     }
 
@@ -45,7 +45,7 @@ public record Input(Map<String, Object> fields) {
         return value;
     }
 
-    /// Not empty.
+    /// Returns a required, non-empty string.
     public String text(String name) {
         String text = textOrNull(name);
         if (text == null || text.isEmpty()) {
@@ -59,7 +59,7 @@ public record Input(Map<String, Object> fields) {
         if (value == null || value instanceof String) {
             return (String) value;
         }
-        throw Refusal.bad(name + " has to be a text");
+        throw Refusal.bad(name + " must be a string");
     }
 
     public boolean flag(String name) {
@@ -70,7 +70,7 @@ public record Input(Map<String, Object> fields) {
         return switch (value.toString()) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw Refusal.bad(name + " has to be true or false");
+            default -> throw Refusal.bad(name + " must be true or false");
         };
     }
 
@@ -82,13 +82,14 @@ public record Input(Map<String, Object> fields) {
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Said below.
+            // Reported below.
         }
         throw Refusal.bad(
                 name
-                        + " has to be a whole number from "
-                        + min
-                        + (max < Long.MAX_VALUE ? " to " + max : " on"));
+                        + " must be an integer "
+                        + (max < Long.MAX_VALUE
+                                ? "from " + min + " to " + max
+                                : "of at least " + min));
     }
 
     public long number(String name, long min, long max, long otherwise) {
@@ -103,11 +104,11 @@ public record Input(Map<String, Object> fields) {
         if (get(name) instanceof Number number) {
             return number.doubleValue();
         }
-        throw Refusal.bad(name + " has to be a number");
+        throw Refusal.bad(name + " must be a number");
     }
 
-    /// An object; empty when it is left out.
-    @SuppressWarnings("unchecked") // Json makes no other maps
+    /// Returns a nested object; empty if the field is absent.
+    @SuppressWarnings("unchecked") // Json only creates maps with string keys
     public Input object(String name) {
         Object value = find(name);
         if (value == null) {
@@ -116,10 +117,10 @@ public record Input(Map<String, Object> fields) {
         if (value instanceof Map<?, ?> map) {
             return new Input((Map<String, Object>) map);
         }
-        throw Refusal.bad(name + " has to be an object");
+        throw Refusal.bad(name + " must be an object");
     }
 
-    /// The elements of a list; none when it is left out.
+    /// Returns the elements of a list; empty if the field is absent.
     private List<?> list(String name) {
         Object value = find(name);
         if (value == null) {
@@ -128,15 +129,15 @@ public record Input(Map<String, Object> fields) {
         if (value instanceof List<?> list) {
             return list;
         }
-        throw Refusal.bad(name + " has to be a list");
+        throw Refusal.bad(name + " must be a list");
     }
 
-    @SuppressWarnings("unchecked") // as above
+    @SuppressWarnings("unchecked") // Json only creates maps with string keys
     public List<Input> objects(String name) {
         var objects = new ArrayList<Input>();
         for (Object each : list(name)) {
             if (!(each instanceof Map<?, ?> map)) {
-                throw Refusal.bad(name + " has to be a list of objects");
+                throw Refusal.bad(name + " must be a list of objects");
             }
             objects.add(new Input((Map<String, Object>) map));
         }
@@ -147,26 +148,26 @@ public record Input(Map<String, Object> fields) {
         var texts = new ArrayList<String>();
         for (Object each : list(name)) {
             if (!(each instanceof String text)) {
-                throw Refusal.bad(name + " has to be a list of texts");
+                throw Refusal.bad(name + " must be a list of strings");
             }
             texts.add(text);
         }
         return texts;
     }
 
-    /// Whole numbers from 0 on.
+    /// Returns a list of non-negative integers.
     public List<Integer> numbers(String name) {
         var numbers = new ArrayList<Integer>();
         for (Object each : list(name)) {
             if (!(each instanceof Long number) || number < 0 || number > Integer.MAX_VALUE) {
-                throw Refusal.bad(name + " has to be a list of whole numbers from 0 on");
+                throw Refusal.bad(name + " must be a list of non-negative integers");
             }
             numbers.add(number.intValue());
         }
         return numbers;
     }
 
-    /// An object whose values are texts or numbers; null stays null.
+    /// Returns an object's string or number values as strings, keeping nulls.
     public Map<String, @Nullable String> settings(String name) {
         var settings = new HashMap<String, @Nullable String>();
         object(name)

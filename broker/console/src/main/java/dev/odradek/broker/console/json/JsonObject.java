@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// An answer, or a part of one, with its fields in order: texts, numbers, booleans, lists, other
-/// objects, and null.
+/// A JSON response or a part of one, with its fields in insertion order. Values are strings,
+/// numbers, booleans, lists, nested objects or null.
 public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     private static final long serialVersionUID = 1;
 

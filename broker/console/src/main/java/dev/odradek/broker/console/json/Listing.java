@@ -8,11 +8,10 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Which part of a list a visitor wants to see: those with some text in their name, after another
-/// one, and no more than so many.
+/// The search and paging parameters of a list request.
 ///
-/// @param search in lower case; empty for all
-/// @param after what `next` was on the page before; null for the first page
+/// @param search the lower-case text that names must contain; empty matches all
+/// @param after the `next` value of the previous page; null for the first page
 public record Listing(String search, @Nullable String after, int limit) {
     static final int LIMIT_MAX = 1_000;
     private static final int USUAL = 100;
@@ -29,7 +28,7 @@ public record Listing(String search, @Nullable String after, int limit) {
         return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
     }
 
-    /// Those that [#page] has.
+    /// Returns the elements that [#page] would include.
     public <T> List<T> shown(List<T> found, Function<T, String> name) {
         return found.stream().filter(each -> isAfter(name.apply(each))).limit(limit).toList();
     }
@@ -38,17 +37,17 @@ public record Listing(String search, @Nullable String after, int limit) {
         return after == null || name.compareTo(after) > 0;
     }
 
-    /// The page of what was found.
+    /// Builds one page of the results.
     ///
-    /// @param found in the order of their names
-    /// @param write called for those on the page alone
+    /// @param found the results, sorted by name
+    /// @param write called only for the elements on the page
     public <T> JsonObject page(List<T> found, Function<T, String> name, Function<T, ?> write) {
         return page(found, name, each -> isAfter(name.apply(each)), write);
     }
 
-    /// As above, for what has another order than that of its names.
+    /// Builds one page of results that are not sorted by name.
     ///
-    /// @param isAfter whether it comes after the page before
+    /// @param isAfter tests whether an element comes after the previous page
     public <T> JsonObject page(
             List<T> found, Function<T, String> name, Predicate<T> isAfter, Function<T, ?> write) {
         int from = 0;
@@ -58,12 +57,13 @@ public record Listing(String search, @Nullable String after, int limit) {
         return page(found, from, to -> name.apply(found.get(to - 1)), write);
     }
 
-    /// The page of things without a name of their own: `next` says how many came before.
+    /// Builds one page of results that have no names; `next` is the number of elements before the
+    /// next page.
     public <T> JsonObject byNumber(List<T> found, Function<T, ?> write) {
         return page(found, skipped(found), String::valueOf, write);
     }
 
-    /// Those that [#byNumber] has.
+    /// Returns the elements that [#byNumber] would include.
     public <T> List<T> shownByNumber(List<T> found) {
         return found.stream().skip(skipped(found)).limit(limit).toList();
     }
@@ -72,7 +72,7 @@ public record Listing(String search, @Nullable String after, int limit) {
         try {
             return after == null ? 0 : Math.clamp(Long.parseLong(after), 0, found.size());
         } catch (NumberFormatException _) {
-            throw Refusal.bad("after has to be what next was on the page before");
+            throw Refusal.bad("after must be the next value of the previous page");
         }
     }
 

@@ -3,7 +3,7 @@ package dev.odradek.broker.console.json;
 import dev.odradek.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// Why a request of the console is not answered as it was asked: what the visitor gets instead.
+/// An error response to a console request, with its HTTP status, error name and message.
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -25,14 +25,14 @@ public final class Refusal extends RuntimeException {
         this.error = error;
     }
 
-    /// The request itself is wrong.
+    /// Returns the error for an invalid request.
     ///
-    /// @param message says what to send instead
+    /// @param message tells the caller what to send instead
     public static Refusal bad(String message) {
         return new Refusal(BAD_REQUEST, "BAD_REQUEST", message);
     }
 
-    /// @param message null for that of the code
+    /// @param message null to use the error code's default message
     public static Refusal of(ErrorCode error, @Nullable String message) {
         return new Refusal(
                 status(error),
@@ -40,19 +40,19 @@ public final class Refusal extends RuntimeException {
                 message == null || message.isEmpty() ? error.message() : message);
     }
 
-    /// The visitor's browser was led here by somebody else.
+    /// Returns the error for a request that another site may have triggered in the user's browser.
     public static Refusal forbidden(String message) {
         return new Refusal(FORBIDDEN, "BAD_REQUEST", message);
     }
 
-    /// As [#of], with a status of its own.
+    /// Like [#of], with an explicit HTTP status.
     public static Refusal with(int status, ErrorCode error, String message) {
         return new Refusal(status, error.name(), message);
     }
 
-    /// Does nothing where there is no error.
+    /// Throws if `code` is an error.
     ///
-    /// @param code of Kafka
+    /// @param code a Kafka error code
     /// @param message as in [#of]
     public static void check(short code, @Nullable String message) {
         ErrorCode error = ErrorCode.of(code);
@@ -61,14 +61,18 @@ public final class Refusal extends RuntimeException {
         }
     }
 
-    /// A topic that does not exist, or that the visitor may not know of.
+    /// Returns the error for a topic that does not exist or that the user may not describe.
     public static Refusal noTopic(String name) {
-        return of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic " + name + " for you");
+        return of(
+                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                "Topic " + name + " does not exist, or you are not authorized to describe it");
     }
 
-    /// As [#noTopic].
+    /// Like [#noTopic], for a group.
     public static Refusal noGroup(String id) {
-        return of(ErrorCode.GROUP_ID_NOT_FOUND, "There is no group " + id + " for you");
+        return of(
+                ErrorCode.GROUP_ID_NOT_FOUND,
+                "Group " + id + " does not exist, or you are not authorized to describe it");
     }
 
     private static int status(ErrorCode error) {
@@ -102,12 +106,12 @@ public final class Refusal extends RuntimeException {
         return status;
     }
 
-    /// The name of an error of Kafka, or `BAD_REQUEST`.
+    /// The name of a Kafka error, or `BAD_REQUEST`.
     public String error() {
         return error;
     }
 
-    /// For people.
+    /// The message for the user.
     public String text() {
         return String.valueOf(getMessage());
     }
