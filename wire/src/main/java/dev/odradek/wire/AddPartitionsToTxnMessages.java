@@ -14,19 +14,19 @@ import java.util.function.Function;
 /// Reads AddPartitionsToTxn requests and builds their responses. They have two layouts: one
 /// transaction from a client, or a list of transactions from a broker (KIP-890).
 public final class AddPartitionsToTxnMessages {
-    /// First version that brokers send. Clients send the versions below it.
+    /// The first version that brokers send. Clients send only lower versions.
     public static final int FROM_BROKERS_SINCE = 4;
 
     private AddPartitionsToTxnMessages() {}
 
-    /// The transactional id of a request that has a single transaction.
+    /// Returns the transactional ID of a request that has a single transaction.
     public static String transactionalId(AddPartitionsToTxnRequest request) {
         return request.transactions().isEmpty()
                 ? request.v3AndBelowTransactionalId()
                 : request.transactions().getFirst().transactionalId();
     }
 
-    /// All partitions of the topics, in their order.
+    /// Returns all partitions of the topics, in request order.
     public static List<TopicPartition> partitions(List<AddPartitionsToTxnTopic> topics) {
         var partitions = new ArrayList<TopicPartition>();
         for (AddPartitionsToTxnTopic topic : topics) {

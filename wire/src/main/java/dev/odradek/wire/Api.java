@@ -4,14 +4,14 @@ import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.codec.MessageReader;
 import java.util.Set;
 
-/// One call of the protocol: its key, its versions, how its request and response are read, and how
-/// a request is answered with an error. The constants are in the generated class `Apis`.
+/// One API of the protocol: its key, its versions, the readers for its request and response, and
+/// its error response. The constants are in the generated class `Apis`.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class Api<Q extends Message, R extends Message> {
 
-    /// Who serves an API.
+    /// The type of node that serves an API.
     public enum Listener {
         /// Brokers.
         BROKER,
@@ -19,11 +19,11 @@ public final class Api<Q extends Message, R extends Message> {
         CONTROLLER
     }
 
-    /// @param lowest lowest version, of request and response
-    /// @param highest highest version, final or not
-    /// @param highestStable highest version that is final
-    /// @param requestFlexibleFrom first version whose request is flexible
-    /// @param responseFlexibleFrom first version whose response is flexible
+    /// @param lowest the lowest version of the request and response
+    /// @param highest the highest version, stable or not
+    /// @param highestStable the highest stable version
+    /// @param requestFlexibleFrom the first version whose request is flexible
+    /// @param responseFlexibleFrom the first version whose response is flexible
     public record Versions(
             int lowest,
             int highest,
@@ -31,29 +31,30 @@ public final class Api<Q extends Message, R extends Message> {
             int requestFlexibleFrom,
             int responseFlexibleFrom) {
 
-        /// In place of a first flexible version: there is none.
+        /// The first flexible version of a message that has no flexible versions.
         public static final int NEVER_FLEXIBLE = Short.MAX_VALUE + 1;
     }
 
-    /// Reads a message at a version.
+    /// Reads a message in a given version.
     ///
-    /// @param <M> the message
+    /// @param <M> the message type
     @FunctionalInterface
     public interface MessageFactory<M extends Message> {
 
-        /// @throws dev.odradek.wire.codec.MalformedMessageException if the bytes are no message
-        /// @throws dev.odradek.wire.codec.UnsupportedVersionException if there is no such version
+        /// @throws dev.odradek.wire.codec.MalformedMessageException if the message is malformed
+        /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the version is not
+        ///   supported
         M read(MessageReader reader, short version);
     }
 
-    /// Makes error replies.
+    /// Creates error responses.
     ///
-    /// @param <Q> the request
-    /// @param <R> the response
+    /// @param <Q> the request type
+    /// @param <R> the response type
     @FunctionalInterface
     public interface ErrorReplyFactory<Q extends Message, R extends Message> {
 
-        /// As [Api#errorReply].
+        /// See [Api#errorReply].
         R reply(Q request, short version, ErrorCode error);
     }
 
@@ -80,22 +81,22 @@ public final class Api<Q extends Message, R extends Message> {
         this.errorReplies = errorReplies;
     }
 
-    /// The key that names the API on the wire.
+    /// The key that identifies the API on the wire.
     public ApiKey key() {
         return key;
     }
 
-    /// Lowest version that can be read and written.
+    /// The lowest version that can be read and written.
     public short lowestVersion() {
         return (short) versions.lowest();
     }
 
-    /// Highest version that can be read and written, final or not.
+    /// The highest version that can be read and written, stable or not.
     public short highestVersion() {
         return (short) versions.highest();
     }
 
-    /// Highest version that is final, and so is advertised by default.
+    /// The highest stable version, which is advertised by default.
     public short highestStableVersion() {
         return (short) versions.highestStable();
     }
@@ -105,43 +106,43 @@ public final class Api<Q extends Message, R extends Message> {
         return version >= versions.lowest() && version <= versions.highest();
     }
 
-    /// Who serves the API in Kafka.
+    /// The node types that serve the API in Kafka.
     public Set<Listener> listeners() {
         return listeners;
     }
 
-    /// Version of the header before a request at `version`. Answers for any version, since the
-    /// header has to be read before an unsupported version can be refused.
+    /// Returns the request header version for `version`. It is defined for every version, because
+    /// the header must be read before an unsupported version can be rejected.
     public short requestHeaderVersion(int version) {
         return (short) (version >= versions.requestFlexibleFrom() ? 2 : 1);
     }
 
-    /// Version of the header before a response at `version`. That of ApiVersions is always 0, so
-    /// that a client of any age can read it. Source: KIP-511.
+    /// Returns the response header version for `version`. For ApiVersions it is always 0, so that
+    /// clients of any release can read it. Source: KIP-511.
     public short responseHeaderVersion(int version) {
         return (short)
                 (key != ApiKey.API_VERSIONS && version >= versions.responseFlexibleFrom() ? 1 : 0);
     }
 
-    /// Reads the body of a request; bytes after it are left in the reader.
+    /// Reads the body of a request, leaving any trailing bytes in the reader.
     ///
-    /// @throws dev.odradek.wire.codec.MalformedMessageException if the bytes are no such request
-    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if there is no such version
+    /// @throws dev.odradek.wire.codec.MalformedMessageException if the request is malformed
+    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the version is not supported
     public Q readRequest(MessageReader reader, short version) {
         return requests.read(reader, version);
     }
 
-    /// Reads the body of a response; bytes after it are left in the reader. Errors as for
-    /// [#readRequest].
+    /// Reads the body of a response, leaving any trailing bytes in the reader. Throws the same
+    /// exceptions as [#readRequest].
     public R readResponse(MessageReader reader, short version) {
         return responses.read(reader, version);
     }
 
-    /// The response that gives one error for everything that was asked: every `errorCode` is set,
-    /// and lists whose elements have one hold an element for each of the request's.
+    /// Builds a response that reports one error for the whole request: every `errorCode` is set,
+    /// and each list whose elements have an error code gets one element per requested item.
     ///
-    /// @param version that the request was read at and the response is written at; what a version
-    ///   cannot tell is left out
+    /// @param version the version of the request and response; fields that this version lacks are
+    ///   omitted
     public R errorReply(Q request, short version, ErrorCode error) {
         return errorReplies.reply(request, version, error);
     }

@@ -2,22 +2,22 @@ package dev.odradek.wire;
 
 import java.util.Set;
 
-/// Names of the topics that the cluster keeps for itself. Source: Kafka class Topic.
+/// The names of the cluster's internal topics. Source: Kafka class Topic.
 public final class InternalTopics {
 
-    /// The metadata log. It is no topic that clients see, but its directory is named as one.
+    /// The metadata log. Clients do not see it as a topic, but its directory is named like one.
     public static final String CLUSTER_METADATA = "__cluster_metadata";
 
     /// Groups and committed offsets.
     public static final String GROUP_OFFSETS = "__consumer_offsets";
 
-    /// Transactions.
+    /// Transaction state.
     public static final String TRANSACTION_STATE = "__transaction_state";
 
-    /// State of partitions in share groups.
+    /// The state of share-partitions.
     public static final String SHARE_GROUP_STATE = "__share_group_state";
 
-    /// The one partition of the metadata log.
+    /// The only partition of the metadata log.
     public static final TopicPartition CLUSTER_METADATA_PARTITION =
             new TopicPartition(CLUSTER_METADATA, 0);
 
@@ -26,7 +26,7 @@ public final class InternalTopics {
 
     private InternalTopics() {}
 
-    /// Whether clients see the topic marked as internal. The metadata log is not among these.
+    /// Whether the topic is marked as internal for clients. The metadata log is not included.
     public static boolean isInternal(String topic) {
         return INTERNAL.contains(topic);
     }

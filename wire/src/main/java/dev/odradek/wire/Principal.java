@@ -2,21 +2,22 @@ package dev.odradek.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// Who sent a request, as Kafka's authorizers, ACLs and logs name him: a type, almost always
-/// `User`, and a name, which may hold colons.
+/// The identity of a request's sender, as in Kafka's authorizers, ACLs and logs: a type, almost
+/// always `User`, and a name, which may contain colons.
 ///
-/// @param isByToken he logged in by a delegation token, and may not ask for another. He is the same
-///   as without it
+/// @param isByToken whether the client authenticated with a delegation token, in which case it may
+///   not request another; ignored by `equals`
 public record Principal(String type, String name, boolean isByToken) {
-    /// Whoever has not authenticated.
+    /// The principal of unauthenticated clients.
     public static final Principal ANONYMOUS = new Principal("User", "ANONYMOUS");
 
-    /// Logged in by himself, if at all.
+    /// Creates a principal that did not authenticate with a delegation token.
     public Principal(String type, String name) {
         this(type, name, false);
     }
 
-    /// Reads `User:alice`; what has no colon is a name without a type, which nobody has.
+    /// Parses `User:alice`. Text without a colon yields an empty type, which matches no real
+    /// principal.
     public static Principal parse(String text) {
         int colon = text.indexOf(':');
         return colon < 0
@@ -34,7 +35,7 @@ public record Principal(String type, String name, boolean isByToken) {
         return 31 * type.hashCode() + name.hashCode();
     }
 
-    /// As in `User:alice`.
+    /// Returns the form `User:alice`.
     @Override
     public String toString() {
         return type + ":" + name;

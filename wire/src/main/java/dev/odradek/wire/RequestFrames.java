@@ -9,7 +9,7 @@ import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/// Whole requests on the wire: an int32 size that does not count itself, the header, the body.
+/// Request framing: an int32 size that excludes itself, followed by the header and the body.
 ///
 /// ```text
 /// size int32 | api key int16 | version int16 | correlation id int32 | client id | tags | body
@@ -18,12 +18,12 @@ public final class RequestFrames {
 
     private RequestFrames() {}
 
-    /// Reads the header of a request, whose version follows from its first four bytes. An API or
-    /// version that is not known does not hinder: the header is then read as the newest API's that
-    /// has the key, or as the shortest header.
+    /// Reads a request header, whose version is derived from its first four bytes. An unknown API
+    /// version is read with the header of the API's newest version, and an unknown API key with the
+    /// shortest header.
     ///
-    /// @param reader stands after the size; afterwards it stands at the body
-    /// @throws dev.odradek.wire.codec.MalformedMessageException if the bytes are no header
+    /// @param reader positioned after the size; left at the start of the body
+    /// @throws dev.odradek.wire.codec.MalformedMessageException if the header is malformed
     public static RequestHeader readHeader(ByteBuf frame, MessageReader reader) {
         short version = 1;
         if (frame.readableBytes() >= 2 * Short.BYTES) {
@@ -34,14 +34,14 @@ public final class RequestFrames {
         return RequestHeader.read(reader, version);
     }
 
-    /// Writes a whole frame.
+    /// Writes a complete frame.
     ///
-    /// @param buffer empty; handed over to the parts, as [MessageWriter#parts] says
-    /// @param header names the API and the version
+    /// @param buffer an empty buffer; ownership passes to the parts, see [MessageWriter#parts]
+    /// @param header specifies the API and the version
     public static List<FramePart> write(ByteBuf buffer, RequestHeader header, Message body) {
         ApiKey key = ApiKey.of(header.requestApiKey());
         if (key == null) {
-            throw new IllegalArgumentException("no API has the key " + header.requestApiKey());
+            throw new IllegalArgumentException("Unknown API key " + header.requestApiKey());
         }
         short version = header.requestApiVersion();
         MessageWriter writer = new MessageWriter(buffer);

@@ -8,7 +8,7 @@ import dev.odradek.wire.message.ResponseHeader;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/// Whole responses on the wire: an int32 size that does not count itself, the header, the body.
+/// Response framing: an int32 size that excludes itself, followed by the header and the body.
 ///
 /// ```text
 /// size int32 | correlation id int32 | tags | body
@@ -17,20 +17,20 @@ public final class ResponseFrames {
 
     private ResponseFrames() {}
 
-    /// Reads the header of a response.
+    /// Reads a response header.
     ///
-    /// @param reader stands after the size; afterwards it stands at the body
-    /// @param version of the API, as in the request
-    /// @throws dev.odradek.wire.codec.MalformedMessageException if the bytes are no header
+    /// @param reader positioned after the size; left at the start of the body
+    /// @param version the API version of the request
+    /// @throws dev.odradek.wire.codec.MalformedMessageException if the header is malformed
     public static ResponseHeader readHeader(MessageReader reader, Api<?, ?> api, short version) {
         return ResponseHeader.read(reader, api.responseHeaderVersion(version));
     }
 
-    /// Writes a whole frame.
+    /// Writes a complete frame.
     ///
-    /// @param buffer empty; handed over to the parts, as [MessageWriter#parts] says. If writing
-    ///   fails, the caller still owns it
-    /// @param version of the API, as in the request
+    /// @param buffer an empty buffer; ownership passes to the parts, see [MessageWriter#parts]. If
+    ///   writing fails, the caller still owns it
+    /// @param version the API version of the request
     public static List<FramePart> write(
             ByteBuf buffer, Api<?, ?> api, short version, ResponseHeader header, Message body) {
         MessageWriter writer = new MessageWriter(buffer);

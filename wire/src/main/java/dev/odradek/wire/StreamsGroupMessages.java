@@ -8,7 +8,7 @@ import java.util.Set;
 public final class StreamsGroupMessages {
     private StreamsGroupMessages() {}
 
-    /// All topics of the topology in a heartbeat. Only a member that joins sends a topology.
+    /// Returns all topics of the topology in a heartbeat. Only a joining member sends a topology.
     public static Set<String> topics(StreamsGroupHeartbeatRequest request) {
         var topics = new LinkedHashSet<String>();
         if (request.topology() != null) {

@@ -2,23 +2,23 @@ package dev.odradek.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/// A partition by its topic's name.
+/// A partition, identified by topic name.
 ///
-/// @param topic name of the topic
-/// @param partition index within the topic, at least 0
+/// @param topic the topic name
+/// @param partition the partition index, at least 0
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
-    // Odd, and far from any small number.
+    // A large odd multiplier, so that small differences do not collide.
     private static final int SPREAD = 0x9E3779B1;
 
-    /// By topic, then by partition.
+    /// Orders by topic, then by partition.
     @Override
     public int compareTo(TopicPartition other) {
         int byTopic = topic.compareTo(other.topic);
         return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
     }
 
-    /// Keeps apart the partitions of topics whose names differ in a last digit: they come in
-    /// thousands.
+    /// Avoids collisions between the partitions of topics whose names differ only in the last
+    /// digit, which often exist by the thousand.
     @Override
     public int hashCode() {
         return topic.hashCode() * SPREAD + partition;
@@ -31,7 +31,7 @@ public record TopicPartition(String topic, int partition) implements Comparable<
                 && topic.equals(that.topic);
     }
 
-    /// `topic-partition`, the name that a partition's directory has.
+    /// Returns `topic-partition`, which is also the name of the partition's directory.
     @Override
     public String toString() {
         return topic + "-" + partition;

@@ -1,6 +1,6 @@
-/// The protocol as a table: API keys and what belongs to each, error codes, names of internal
-/// topics, and whole frames. The messages themselves are generated into the packages beside this
-/// one. Owns no file.
+/// The definitions of the Kafka protocol: API keys and their properties, error codes, internal
+/// topic names, and request and response framing. The message classes are generated into sibling
+/// packages. This package owns no files.
 ///
 /// Threads: everything here is immutable.
 @NullMarked

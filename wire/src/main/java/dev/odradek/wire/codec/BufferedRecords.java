@@ -3,10 +3,10 @@ package dev.odradek.wire.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Records in memory: a view of the readable bytes of a buffer that somebody else owns.
+/// Records in memory: a view of the readable bytes of a buffer that it does not own.
 ///
-/// @param buffer readable bytes are the records; not retained, so the view dies with the frame that
-///   it was read from; indices are not to be moved
+/// @param buffer holds the records as its readable bytes. It is not retained, so the view is valid
+///   only as long as the frame that it was read from. Its indexes must not be moved
 public record BufferedRecords(ByteBuf buffer) implements RecordBytes {
 
     /// No records.

@@ -2,16 +2,16 @@ package dev.odradek.wire.codec;
 
 import io.netty.buffer.ByteBuf;
 
-/// A stretch of a finished frame; the parts in order are the frame.
+/// A section of a completed frame. The parts, in order, make up the frame.
 public sealed interface FramePart {
 
     /// Bytes in memory.
     ///
-    /// @param buffer readable bytes are the stretch; carries one reference, which whoever takes the
-    ///   part releases
+    /// @param buffer holds the section as its readable bytes; carries one reference, which the
+    ///   receiver of the part must release
     record Bytes(ByteBuf buffer) implements FramePart {}
 
-    /// Records that the writer left where they are.
+    /// Records that the writer did not copy.
     ///
     /// @param records the object that the message holds
     record Records(RecordBytes records) implements FramePart {}

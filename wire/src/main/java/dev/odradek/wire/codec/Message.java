@@ -6,38 +6,39 @@ import java.util.List;
 /// Implementations are generated, mutable, and belong to one thread at a time.
 public interface Message {
 
-    /// The number that Kafka gave to the message: the API key of a request or response, the type of
-    /// a metadata or coordinator record; -1 for messages that have none.
+    /// Kafka's ID of the message: the API key of a request or response, or the type of a metadata
+    /// or coordinator record; -1 for messages without one.
     short apiKey();
 
-    /// Lowest version that can be read and written.
+    /// The lowest version that can be read and written.
     short lowestVersion();
 
-    /// Highest version that can be read and written.
+    /// The highest version that can be read and written.
     short highestVersion();
 
-    /// Appends the message.
+    /// Appends the message to the writer.
     ///
     /// @param version from `lowestVersion` to `highestVersion`
     /// @throws UnsupportedVersionException if the version is out of range, or cannot carry a field
-    ///   that is set and must not be dropped; the writer then holds part of a message
+    ///   that is set and not ignorable; the writer then holds a partial message
     void write(MessageWriter writer, short version);
 
-    /// The top-level tagged fields that this release does not know, in rising order of tag.
+    /// The top-level tagged fields that this release does not know, in ascending tag order.
     List<RawTaggedField> unknownTaggedFields();
 
-    /// Whether an `errorCode` of a response, at any depth, is `code`; false for other messages.
+    /// Whether any `errorCode` of a response, at any depth, equals `code`; false for other
+    /// messages.
     default boolean hasErrorCode(short code) {
         return false;
     }
 
-    /// How long a response tells its client to wait before the next request; 0 for other messages.
-    /// Source: KIP-219.
+    /// The time in ms that a response asks the client to wait before its next request; 0 for other
+    /// messages. Source: KIP-219.
     default int throttleTimeMs() {
         return 0;
     }
 
-    /// Sets [#throttleTimeMs()] where the message has it.
+    /// Sets [#throttleTimeMs()] if the message has that field.
     default Message throttleTimeMs(int value) {
         return this;
     }

@@ -6,33 +6,33 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the primitives of the protocol from a buffer whose bytes may be hostile.
+/// Reads the primitive types of the protocol from a buffer of untrusted bytes.
 ///
-/// Every length is checked against the bytes that are left before anything is allocated, and what
-/// is allocated is estimated and counted: no more than [#BUDGET_PER_BYTE] bytes of objects for each
-/// byte of the frame, and [#BUDGET_FLOOR_BYTES] on top. Real messages stay far below; the dearest
-/// known, lists of one-letter strings, take about 26 bytes per byte and never come in lots.
-/// Whatever is wrong is a [MalformedMessageException].
+/// Every length is checked against the remaining bytes before anything is allocated. Allocations
+/// are estimated and charged to a budget of [#BUDGET_PER_BYTE] bytes of objects per byte of the
+/// frame, plus [#BUDGET_FLOOR_BYTES]. Real messages stay far below it: the most expensive known
+/// content, a list of one-letter strings, takes about 26 bytes per byte and never occurs in bulk.
+/// All invalid input causes a [MalformedMessageException].
 ///
-/// `flexible` tells the two encodings of lengths apart: compact (a varint, one higher than the
-/// length, 0 for null; source: KIP-482) or fixed (int16 for strings, else int32; -1 for null).
+/// `flexible` selects the encoding of lengths: compact (a varint of the length plus 1, 0 for null;
+/// source: KIP-482) or fixed (int16 for strings, otherwise int32; -1 for null).
 ///
 /// The reader advances the buffer's reader index and never retains the buffer.
 public final class MessageReader {
 
-    /// Estimated bytes of objects that each byte of the frame may cause.
+    /// The allocation budget in estimated bytes for each byte of the frame.
     public static final int BUDGET_PER_BYTE = 16;
 
-    /// Estimated bytes of objects that any frame may cause.
+    /// The allocation budget in estimated bytes that every frame gets in addition.
     public static final int BUDGET_FLOOR_BYTES = 256 * 1024;
 
-    /// Entries that one array may have; Kafka's limit.
+    /// The maximum number of entries in an array, as in Kafka.
     public static final int LIST_LENGTH_MAX = 1_000_000;
 
-    /// Tagged fields unknown to this release that one struct may carry.
+    /// The maximum number of unknown tagged fields in one struct.
     public static final int UNKNOWN_TAGS_MAX = 128;
 
-    /// Bytes of tagged fields unknown to this release that one message may carry.
+    /// The maximum total size of the unknown tagged fields in one message.
     public static final int UNKNOWN_TAG_BYTES_MAX = 1024 * 1024;
 
     /// Kafka's limit for the length of any string, compact or not.
@@ -50,19 +50,19 @@ public final class MessageReader {
     private int unknownTagBytesLeft = UNKNOWN_TAG_BYTES_MAX;
     private byte[] scratch = {};
 
-    /// @param buffer its readable bytes are the frame; the caller keeps owning it
+    /// @param buffer holds the frame as its readable bytes; the caller retains ownership
     public MessageReader(ByteBuf buffer) {
         this.buffer = buffer;
         this.start = buffer.readerIndex();
         this.budget = BUDGET_FLOOR_BYTES + (long) BUDGET_PER_BYTE * buffer.readableBytes();
     }
 
-    /// Bytes read so far.
+    /// The number of bytes read so far.
     public int position() {
         return buffer.readerIndex() - start;
     }
 
-    /// Bytes not read yet.
+    /// The number of unread bytes.
     public int remaining() {
         return buffer.readableBytes();
     }
@@ -131,11 +131,11 @@ public final class MessageReader {
         try {
             return Varints.readUnsignedInt(buffer);
         } catch (MalformedMessageException e) {
-            throw new MalformedMessageException(at, "varint is cut off or has more than 32 bits");
+            throw new MalformedMessageException(at, "varint is truncated or exceeds 32 bits");
         }
     }
 
-    /// Reads a string. Bytes that are not UTF-8 become U+FFFD.
+    /// Reads a string. Invalid UTF-8 is replaced with U+FFFD.
     public String readString(boolean flexible) {
         String value = readNullableString(flexible);
         return value == null ? nullRefused("string") : value;
@@ -170,13 +170,13 @@ public final class MessageReader {
         return length == -1 ? null : copy(length);
     }
 
-    /// Reads a view of a records field, which lives no longer than the frame.
+    /// Reads a records field as a view that is valid only as long as the frame.
     public RecordBytes readRecords(boolean flexible) {
         RecordBytes value = readNullableRecords(flexible);
         return value == null ? nullRefused("records") : value;
     }
 
-    /// Reads a view of a records field, which lives no longer than the frame; or null.
+    /// Like [#readRecords], but may return null.
     public @Nullable RecordBytes readNullableRecords(boolean flexible) {
         int length = readLength(flexible, "records");
         if (length == -1) {
@@ -186,22 +186,22 @@ public final class MessageReader {
         return new BufferedRecords(buffer.readSlice(length));
     }
 
-    /// Reads the byte before a nullable struct; false is null.
+    /// Reads the presence byte of a nullable struct; returns false if the struct is null.
     public boolean readPresence() {
         return readByte() >= 0;
     }
 
-    /// Reads the byte before a nullable struct in a tagged field, where 0 is null: Kafka codes the
-    /// two differently.
+    /// Reads the presence byte of a nullable struct in a tagged field. Kafka encodes null as 0
+    /// here, unlike in [#readPresence].
     public boolean readTaggedPresence() {
         return readUnsignedVarint() != 0;
     }
 
     /// Reads the length of a list.
     ///
-    /// @param elementBytesMin fewest bytes of an element on the wire, at least 1
-    /// @param elementObjectBytes estimated bytes of the object that an element becomes, without
-    ///   what is charged when its own fields are read
+    /// @param elementBytesMin the minimum size of an element on the wire, at least 1
+    /// @param elementObjectBytes the estimated size of an element's object, excluding what is
+    ///   charged when its own fields are read
     public int readListLength(boolean flexible, int elementBytesMin, int elementObjectBytes) {
         int length = readNullableListLength(flexible, elementBytesMin, elementObjectBytes);
         return length == -1 ? nullRefused("list") : length;
@@ -340,7 +340,7 @@ public final class MessageReader {
         return list;
     }
 
-    /// Reads how many tagged fields follow. Each takes two bytes or more.
+    /// Reads the number of tagged fields that follow. Each takes at least two bytes.
     public int readTagCount() {
         int at = position();
         int count = readUnsignedVarint();
@@ -350,9 +350,9 @@ public final class MessageReader {
         return count;
     }
 
-    /// Reads the next tag, which must be higher than the one before it.
+    /// Reads the next tag, which must be greater than the previous one.
     ///
-    /// @param previous the tag before it in the same struct, -1 for the first
+    /// @param previous the previous tag in the same struct, or -1 for the first
     public int readTag(int previous) {
         int at = position();
         int tag = readUnsignedVarint();
@@ -373,20 +373,21 @@ public final class MessageReader {
         return position() + size;
     }
 
-    /// Checks that a tagged field was as long as it said.
+    /// Checks that a tagged field had its declared size.
     ///
-    /// @param end what [#readTagEnd] returned
+    /// @param end the position that [#readTagEnd] returned
     public void endTag(int end) {
         if (position() != end) {
             throw new MalformedMessageException(
-                    position(), "tagged field said that it ends at byte " + end);
+                    position(), "tagged field does not end at its declared position " + end);
         }
     }
 
     /// Reads an unknown tagged field up to `end` and adds it to `before`.
     ///
-    /// @param before the unknown fields of the same struct so far; an immutable empty list at first
-    /// @return the list with the field added: `before`, or a new one if that was empty
+    /// @param before the unknown fields read so far in this struct; initially an immutable empty
+    ///   list
+    /// @return the list with the field added: `before`, or a new list if `before` was empty
     public List<RawTaggedField> readUnknownTag(List<RawTaggedField> before, int tag, int end) {
         int size = end - position();
         if (before.size() == UNKNOWN_TAGS_MAX) {
@@ -405,7 +406,7 @@ public final class MessageReader {
         return fields;
     }
 
-    /// Reads the tag section of a struct that knows no tagged field at this version.
+    /// Reads the tag section of a struct that has no known tagged fields in this version.
     public List<RawTaggedField> readUnknownTags() {
         int count = readTagCount();
         List<RawTaggedField> fields = List.of();
@@ -426,7 +427,7 @@ public final class MessageReader {
         return length;
     }
 
-    /// A length of more than 2^31 - 2 comes out as less than -1, which no caller accepts.
+    /// A length above 2^31 - 2 is returned as a value below -1, which every caller rejects.
     private int readCompactLength() {
         int raw = readUnsignedVarint();
         return raw == Integer.MIN_VALUE ? raw : raw - 1;
@@ -461,23 +462,29 @@ public final class MessageReader {
         budget -= bytes;
         if (budget < 0) {
             throw new MalformedMessageException(
-                    position(), "message wants far more memory than it has bytes");
+                    position(), "message would allocate far more memory than its size allows");
         }
     }
 
     private void require(int bytes) {
         if (buffer.readableBytes() < bytes) {
             throw new MalformedMessageException(
-                    position(), "message is cut off: " + bytes + " bytes wanted");
+                    position(), "message is truncated: " + bytes + " bytes expected");
         }
     }
 
     private MalformedMessageException lie(int at, String what, int length) {
         return new MalformedMessageException(
-                at, what + " of length " + length + " with " + remaining() + " bytes left");
+                at,
+                what
+                        + " has invalid length "
+                        + length
+                        + " with "
+                        + remaining()
+                        + " bytes remaining");
     }
 
     private <T> T nullRefused(String what) {
-        throw new MalformedMessageException(position(), what + " is null and must not be");
+        throw new MalformedMessageException(position(), "non-nullable " + what + " is null");
     }
 }

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the primitives of the protocol to a growing buffer. Records that are not in memory stay
-/// where they are: their length is written, and they become a [FramePart] of their own.
+/// Writes the primitive types of the protocol to a growing buffer. Records that are not in memory
+/// are not copied: only their length is written, and they become a separate [FramePart].
 ///
-/// `flexible` as in [MessageReader].
+/// `flexible` has the same meaning as in [MessageReader].
 public final class MessageWriter {
 
     private static final int STRING_BYTES_MAX = Short.MAX_VALUE;
@@ -25,25 +25,25 @@ public final class MessageWriter {
 
     private record Attachment(int at, RecordBytes records) {}
 
-    /// @param buffer bytes are appended; the caller keeps owning it, unless [#parts] is called
+    /// @param buffer the buffer to append to; the caller retains ownership unless it calls [#parts]
     public MessageWriter(ByteBuf buffer) {
         this.buffer = buffer;
         this.start = buffer.writerIndex();
     }
 
-    /// The buffer that is written to. It lacks the records that are parts of their own.
+    /// The target buffer. It does not contain the records that are separate parts.
     public ByteBuf buffer() {
         return buffer;
     }
 
-    /// Bytes written so far, those of records that stay where they are included.
+    /// The number of bytes written so far, including records that are separate parts.
     public int sizeBytes() {
         return buffer.writerIndex() - start + attachedBytes;
     }
 
-    /// Ends the writing and hands the frame over, in order. The parts together carry the one
-    /// reference to the buffer that the caller had: each [FramePart.Bytes] is released by whoever
-    /// takes it, the buffer itself by nobody.
+    /// Finishes writing and returns the parts of the frame in order. The caller's reference to the
+    /// buffer passes to the parts: the receiver must release each [FramePart.Bytes], and must not
+    /// release the buffer itself.
     public List<FramePart> parts() {
         if (attachments.isEmpty()) {
             return List.of(new FramePart.Bytes(buffer));
@@ -66,16 +66,16 @@ public final class MessageWriter {
         }
     }
 
-    /// Leaves room for an int32 to be filled by [#fillInt].
+    /// Reserves space for an int32 that [#fillInt] writes later.
     ///
-    /// @return where it is
+    /// @return the index of the reserved space
     public int reserveInt() {
         int at = buffer.writerIndex();
         buffer.writeInt(0);
         return at;
     }
 
-    /// Fills what [#reserveInt] left open.
+    /// Writes an int32 into space that [#reserveInt] reserved.
     public void fillInt(int at, int value) {
         buffer.setInt(at, value);
     }
@@ -108,7 +108,7 @@ public final class MessageWriter {
     private void countFailure(short code) {
         int index = code + 1;
         if (index < 0) {
-            return; // no error that anybody knows
+            return; // not a known error code
         }
         if (index >= failures.length) {
             failures = Arrays.copyOf(failures, index + 1);
@@ -116,12 +116,12 @@ public final class MessageWriter {
         failures[index]++;
     }
 
-    /// How many error codes were written that say that all is well.
+    /// The number of error codes written that were NONE.
     public int successes() {
         return successes;
     }
 
-    /// How many others were written, each at the index of its code plus 1; mostly empty.
+    /// The counts of the other error codes written, indexed by code plus 1; usually empty.
     public int[] failures() {
         return failures;
     }
@@ -131,7 +131,8 @@ public final class MessageWriter {
     /// @throws IllegalArgumentException if `value` is not within 0 to 65535
     public void writeUnsignedShort(int value) {
         if (value < 0 || value > 0xFFFF) {
-            throw new IllegalArgumentException(value + " is no unsigned 16-bit number");
+            throw new IllegalArgumentException(
+                    value + " is out of range for an unsigned 16-bit integer");
         }
         buffer.writeShort(value);
     }
@@ -146,7 +147,8 @@ public final class MessageWriter {
     /// @throws IllegalArgumentException if `value` is not within 0 to 2^32 - 1
     public void writeUnsignedInt(long value) {
         if (value < 0 || value > 0xFFFF_FFFFL) {
-            throw new IllegalArgumentException(value + " is no unsigned 32-bit number");
+            throw new IllegalArgumentException(
+                    value + " is out of range for an unsigned 32-bit integer");
         }
         buffer.writeInt((int) value);
     }
@@ -178,7 +180,8 @@ public final class MessageWriter {
     public void writeString(String value, boolean flexible) {
         int length = ByteBufUtil.utf8Bytes(value);
         if (length > STRING_BYTES_MAX) {
-            throw new IllegalArgumentException("string has " + length + " bytes");
+            throw new IllegalArgumentException(
+                    "string of " + length + " bytes exceeds the limit of " + STRING_BYTES_MAX);
         }
         if (flexible) {
             writeUnsignedVarint(length + 1);
@@ -216,8 +219,8 @@ public final class MessageWriter {
         }
     }
 
-    /// Writes a length and the records: a copy of those that are [BufferedRecords], a reference to
-    /// others.
+    /// Writes a length and the records. [BufferedRecords] are copied; other records are only
+    /// referenced.
     public void writeRecords(RecordBytes records, boolean flexible) {
         int size = records.sizeBytes();
         writeLength(size, flexible);
@@ -232,7 +235,7 @@ public final class MessageWriter {
         }
     }
 
-    /// As [#writeRecords], or null.
+    /// Like [#writeRecords], but accepts null.
     public void writeNullableRecords(@Nullable RecordBytes records, boolean flexible) {
         if (records == null) {
             writeLength(-1, flexible);
@@ -241,12 +244,12 @@ public final class MessageWriter {
         }
     }
 
-    /// Writes the byte before a nullable struct.
+    /// Writes the presence byte of a nullable struct.
     public void writePresence(boolean present) {
         buffer.writeByte(present ? 1 : -1);
     }
 
-    /// Writes the byte before a nullable struct in a tagged field.
+    /// Writes the presence byte of a nullable struct in a tagged field.
     public void writeTaggedPresence(boolean present) {
         buffer.writeByte(present ? 1 : 0);
     }
@@ -362,9 +365,9 @@ public final class MessageWriter {
         }
     }
 
-    /// Begins a tagged field, whose size is known only at its end: a byte is left open for it.
+    /// Begins a tagged field. Its size is not known yet, so one byte is reserved for it.
     ///
-    /// @return what [#endTag] wants
+    /// @return the index to pass to [#endTag]
     public int beginTag(int tag) {
         writeUnsignedVarint(tag);
         int at = buffer.writerIndex();
@@ -372,9 +375,9 @@ public final class MessageWriter {
         return at;
     }
 
-    /// Ends a tagged field. One longer than 127 bytes is moved to make room for its size.
+    /// Ends a tagged field. A field longer than 127 bytes is moved to make room for its size.
     ///
-    /// @param at what [#beginTag] returned
+    /// @param at the index that [#beginTag] returned
     public void endTag(int at) {
         int from = at + 1;
         int size = buffer.writerIndex() - from;
@@ -390,9 +393,9 @@ public final class MessageWriter {
         buffer.writerIndex(from + extra + size);
     }
 
-    /// Writes the unknown tagged fields below `tag`, from the one at `next` on.
+    /// Writes the unknown tagged fields with tags below `tag`, starting at index `next`.
     ///
-    /// @return index of the first one that is not written yet
+    /// @return the index of the first field not yet written
     public int writeUnknownTags(List<RawTaggedField> fields, int next, int tag) {
         int index = next;
         while (index < fields.size() && fields.get(index).tag() < tag) {
@@ -402,7 +405,7 @@ public final class MessageWriter {
         return index;
     }
 
-    /// Writes the unknown tagged fields from the one at `next` to the last.
+    /// Writes the remaining unknown tagged fields, starting at index `next`.
     public void writeUnknownTags(List<RawTaggedField> fields, int next) {
         for (int index = next; index < fields.size(); index++) {
             writeRaw(fields.get(index));

@@ -2,10 +2,11 @@ package dev.odradek.wire.codec;
 
 import java.util.Arrays;
 
-/// A tagged field that this release does not know; kept as bytes so that it survives a rewrite.
+/// A tagged field that this release does not know, kept as bytes so that it is preserved when the
+/// message is written again.
 ///
-/// @param tag number of the field, at least 0
-/// @param data the field's bytes, owned by this object and not to be changed
+/// @param tag the tag, at least 0
+/// @param data the field's bytes, which this object owns and which must not be modified
 public record RawTaggedField(int tag, byte[] data) {
 
     @Override

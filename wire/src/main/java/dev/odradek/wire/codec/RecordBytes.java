@@ -1,11 +1,11 @@
 package dev.odradek.wire.codec;
 
-/// The bytes of a `records` field: zero or more record batches in a row. What they are made of is
-/// the implementor's affair: [BufferedRecords] holds them in memory, the broker has slices of
-/// segment files. An implementation that is not [BufferedRecords] is never copied by
-/// [MessageWriter]; it becomes a part of the frame of its own.
+/// The bytes of a `records` field: zero or more consecutive record batches. The storage is up to
+/// the implementation: [BufferedRecords] holds them in memory, and the broker uses slices of
+/// segment files. [MessageWriter] never copies an implementation other than [BufferedRecords]; it
+/// becomes a separate part of the frame.
 public interface RecordBytes {
 
-    /// How many bytes there are, at least 0; fixed from the moment the object is written.
+    /// The size in bytes, at least 0. It must not change once the object has been written.
     int sizeBytes();
 }

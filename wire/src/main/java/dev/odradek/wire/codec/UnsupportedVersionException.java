@@ -1,25 +1,26 @@
 package dev.odradek.wire.codec;
 
-/// A message was asked to be read or written at a version that does not exist, or that cannot carry
-/// what is set in it.
+/// Signals an attempt to read or write a message in a version that does not exist, or that cannot
+/// represent its content.
 public final class UnsupportedVersionException extends RuntimeException {
 
     private UnsupportedVersionException(String what) {
         super(what);
     }
 
-    /// `message` has no such version.
+    /// Creates the exception for a version that `message` does not have.
     public static UnsupportedVersionException version(String message, short version) {
-        return new UnsupportedVersionException(message + " has no version " + version);
+        return new UnsupportedVersionException(message + " does not support version " + version);
     }
 
-    /// `field` is set, must not be dropped silently, and does not exist at `version`.
+    /// Creates the exception for a field that is set and not ignorable, but does not exist in
+    /// `version`.
     public static UnsupportedVersionException field(String field, short version) {
         return new UnsupportedVersionException(
                 field + " is set, but version " + version + " cannot carry it");
     }
 
-    /// `field` is null, which `version` cannot express.
+    /// Creates the exception for a field that is null but not nullable in `version`.
     public static UnsupportedVersionException absent(String field, short version) {
         return new UnsupportedVersionException(
                 field + " is null, which version " + version + " cannot express");

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A 128-bit identifier as Kafka writes it: 16 bytes on the wire, 22 characters of URL-safe base64
+/// A 128-bit ID in Kafka's encoding: 16 bytes on the wire, and 22 characters of URL-safe Base64
 /// without padding as text. Ordered by its two halves as signed numbers. Source: Kafka class Uuid.
 ///
 /// @param mostSignificantBits the first 8 bytes, big-endian
@@ -12,33 +12,33 @@ import org.jspecify.annotations.Nullable;
 public record Uuid(long mostSignificantBits, long leastSignificantBits)
         implements Comparable<Uuid> {
 
-    /// No id.
+    /// The value that means "no ID".
     public static final Uuid ZERO = new Uuid(0, 0);
 
-    /// The id that stands for a topic with no id yet (Kafka's ONE_UUID, also METADATA_TOPIC_ID).
+    /// The reserved ID of the metadata topic (Kafka's ONE_UUID, also METADATA_TOPIC_ID).
     public static final Uuid METADATA_TOPIC = new Uuid(0, 1);
 
     private static final int SIZE_BYTES = 16;
     private static final int TEXT_CHARS_MAX = 24;
 
-    /// Reads the text form; padding is accepted.
+    /// Parses the text form; padding is accepted.
     ///
-    /// @throws IllegalArgumentException if `text` is not base64 of exactly 16 bytes
+    /// @throws IllegalArgumentException if `text` is not the Base64 encoding of exactly 16 bytes
     public static Uuid parse(String text) {
         if (text.length() > TEXT_CHARS_MAX) {
             throw new IllegalArgumentException(
-                    "a uuid has at most " + TEXT_CHARS_MAX + " characters, not " + text.length());
+                    "a UUID has at most " + TEXT_CHARS_MAX + " characters, not " + text.length());
         }
         byte[] bytes = Base64.getUrlDecoder().decode(text);
         if (bytes.length != SIZE_BYTES) {
             throw new IllegalArgumentException(
-                    "a uuid has " + SIZE_BYTES + " bytes; '" + text + "' has " + bytes.length);
+                    "a UUID has " + SIZE_BYTES + " bytes, but '" + text + "' has " + bytes.length);
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return new Uuid(buffer.getLong(), buffer.getLong());
     }
 
-    /// True for the id that means "none".
+    /// Whether this is [#ZERO].
     public boolean isZero() {
         return mostSignificantBits == 0 && leastSignificantBits == 0;
     }
@@ -51,8 +51,8 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits)
                 : Long.compare(leastSignificantBits, other.leastSignificantBits);
     }
 
-    // Written out, as the record's own would be linked at run time, which every start would wait
-    // for.
+    // Written by hand because a record's generated equals is linked at run time, which would slow
+    // down every startup.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Uuid uuid
@@ -60,7 +60,7 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits)
                 && leastSignificantBits == uuid.leastSignificantBits;
     }
 
-    /// The hash that Kafka's Uuid has, so that hash-based placement agrees.
+    /// Returns the same hash as Kafka's Uuid, so that hash-based placement matches.
     @Override
     public int hashCode() {
         long mixed = mostSignificantBits ^ leastSignificantBits;

@@ -2,22 +2,22 @@ package dev.odradek.wire.codec;
 
 import io.netty.buffer.ByteBuf;
 
-/// Numbers of variable length: seven bits a byte, lowest first, the high bit says that more follow.
-/// Signed ones are zigzag-coded. Reading advances the buffer, and refuses what does not fit 32 or
-/// 64 bits; positions in errors are reader indices of the buffer.
+/// Variable-length integers: seven bits per byte, least significant first, with the high bit set if
+/// more bytes follow. Signed values are zigzag-encoded. Reading advances the buffer and rejects
+/// values that exceed 32 or 64 bits; positions in errors are reader indexes of the buffer.
 public final class Varints {
 
-    /// Longest encoding of 32 bits.
+    /// The maximum encoded size of a 32-bit value.
     public static final int INT_BYTES_MAX = 5;
 
-    /// Longest encoding of 64 bits.
+    /// The maximum encoded size of a 64-bit value.
     public static final int LONG_BYTES_MAX = 10;
 
     private Varints() {}
 
     /// Reads an unsigned 32-bit number, returned as the int with the same bits.
     ///
-    /// @throws MalformedMessageException if the number is cut off or has more than 32 bits
+    /// @throws MalformedMessageException if the number is truncated or exceeds 32 bits
     public static int readUnsignedInt(ByteBuf buffer) {
         int value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
@@ -31,12 +31,12 @@ public final class Varints {
                 return value;
             }
         }
-        throw new AssertionError("unreachable: the fifth byte ends the number or is refused");
+        throw new AssertionError("unreachable: the fifth byte ends the number or is rejected");
     }
 
     /// Reads an unsigned 64-bit number, returned as the long with the same bits.
     ///
-    /// @throws MalformedMessageException if the number is cut off or has more than 64 bits
+    /// @throws MalformedMessageException if the number is truncated or exceeds 64 bits
     public static long readUnsignedLong(ByteBuf buffer) {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
@@ -50,20 +50,20 @@ public final class Varints {
                 return value;
             }
         }
-        throw new AssertionError("unreachable: the tenth byte ends the number or is refused");
+        throw new AssertionError("unreachable: the tenth byte ends the number or is rejected");
     }
 
-    /// Reads a zigzag-coded 32-bit number.
+    /// Reads a zigzag-encoded 32-bit number.
     ///
-    /// @throws MalformedMessageException as [#readUnsignedInt]
+    /// @throws MalformedMessageException as [#readUnsignedInt] does
     public static int readInt(ByteBuf buffer) {
         int raw = readUnsignedInt(buffer);
         return (raw >>> 1) ^ -(raw & 1);
     }
 
-    /// Reads a zigzag-coded 64-bit number.
+    /// Reads a zigzag-encoded 64-bit number.
     ///
-    /// @throws MalformedMessageException as [#readUnsignedLong]
+    /// @throws MalformedMessageException as [#readUnsignedLong] does
     public static long readLong(ByteBuf buffer) {
         long raw = readUnsignedLong(buffer);
         return (raw >>> 1) ^ -(raw & 1);
@@ -89,39 +89,39 @@ public final class Varints {
         buffer.writeByte((int) rest);
     }
 
-    /// Appends `value` zigzag-coded.
+    /// Appends `value` in zigzag encoding.
     public static void writeInt(ByteBuf buffer, int value) {
         writeUnsignedInt(buffer, (value << 1) ^ (value >> 31));
     }
 
-    /// Appends `value` zigzag-coded.
+    /// Appends `value` in zigzag encoding.
     public static void writeLong(ByteBuf buffer, long value) {
         writeUnsignedLong(buffer, (value << 1) ^ (value >> 63));
     }
 
-    /// Bytes that [#writeUnsignedInt] takes for `value`: 1 to 5.
+    /// Returns the number of bytes that [#writeUnsignedInt] writes for `value`: 1 to 5.
     public static int sizeOfUnsignedInt(int value) {
         return (38 - Integer.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    /// Bytes that [#writeUnsignedLong] takes for `value`: 1 to 10.
+    /// Returns the number of bytes that [#writeUnsignedLong] writes for `value`: 1 to 10.
     public static int sizeOfUnsignedLong(long value) {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    /// Bytes that [#writeInt] takes for `value`: 1 to 5.
+    /// Returns the number of bytes that [#writeInt] writes for `value`: 1 to 5.
     public static int sizeOfInt(int value) {
         return sizeOfUnsignedInt((value << 1) ^ (value >> 31));
     }
 
-    /// Bytes that [#writeLong] takes for `value`: 1 to 10.
+    /// Returns the number of bytes that [#writeLong] writes for `value`: 1 to 10.
     public static int sizeOfLong(long value) {
         return sizeOfUnsignedLong((value << 1) ^ (value >> 63));
     }
 
     private static byte nextByte(ByteBuf buffer) {
         if (!buffer.isReadable()) {
-            throw new MalformedMessageException(buffer.readerIndex(), "varint is cut off");
+            throw new MalformedMessageException(buffer.readerIndex(), "varint is truncated");
         }
         return buffer.readByte();
     }

@@ -1,5 +1,5 @@
-/// The primitives of the Kafka protocol: bounds-checked reading and writing of the types that
-/// messages are made of, over netty buffers. Owns no file.
+/// The primitives of the Kafka protocol: bounds-checked reading and writing of its field types on
+/// netty buffers. This package owns no files.
 ///
 /// Threads: readers and writers belong to one thread at a time; everything else is immutable.
 @NullMarked

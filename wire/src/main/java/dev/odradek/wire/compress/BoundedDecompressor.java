@@ -5,15 +5,14 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import org.xerial.snappy.SnappyError;
 
-/// Decompresses one stream piece by piece and gives up when it grows beyond a bound. Whatever the
-/// input, what it throws is one of [MalformedCompressionException] and
-/// [DecompressionLimitException], and [CodecUnavailableException] where there is no such codec;
-/// what it allocates does not depend on lengths that the input announces, only on bytes it really
-/// holds (zstd's own window aside, which libzstd reserves up to 128 MiB of address space for and
-/// fills no further than the output goes).
+/// Decompresses one stream incrementally and fails when the output exceeds a limit. For any input,
+/// it throws only [MalformedCompressionException], [DecompressionLimitException], or
+/// [CodecUnavailableException] if the codec cannot be loaded. Its allocations depend only on the
+/// bytes actually present, not on lengths that the input declares. The exception is zstd's window,
+/// for which libzstd reserves up to 128 MiB of address space and fills only as much as is output.
 ///
-/// Belongs to whoever opened it, who closes it. The input is neither retained nor moved: its
-/// indexes stay.
+/// The caller that opens it owns it and must close it. The input is not retained, and its indexes
+/// are not moved.
 public final class BoundedDecompressor implements AutoCloseable {
     private static final int CHUNK_BYTES = 16 * 1024;
 
@@ -28,16 +27,16 @@ public final class BoundedDecompressor implements AutoCloseable {
         this.outputBytesMax = outputBytesMax;
     }
 
-    /// @param at absolute index in `source` where the compressed bytes begin
-    /// @param lengthBytes how many there are
-    /// @param outputBytesMax the most that may come out
+    /// @param at the absolute index in `source` of the first compressed byte
+    /// @param lengthBytes the number of compressed bytes
+    /// @param outputBytesMax the maximum decompressed size
     public static BoundedDecompressor open(
             Compression compression, ByteBuf source, int at, int lengthBytes, long outputBytesMax) {
         return open(compression, source, at, lengthBytes, outputBytesMax, false);
     }
 
-    /// As [#open], for the inside of a message of magic 0: the header checksum of lz4 frames is not
-    /// looked at there, because the writers of that time computed it over the wrong bytes.
+    /// Like [#open], for the content of a magic 0 message. The header checksum of lz4 frames is not
+    /// verified, because the writers of that format computed it over the wrong bytes.
     public static BoundedDecompressor openMagic0(
             Compression compression, ByteBuf source, int at, int lengthBytes, long outputBytesMax) {
         return open(compression, source, at, lengthBytes, outputBytesMax, true);
@@ -66,11 +65,12 @@ public final class BoundedDecompressor implements AutoCloseable {
         }
     }
 
-    /// Reads some of what comes next.
+    /// Reads the next decompressed bytes.
     ///
-    /// @return bytes put into `target` from index `at`, between 1 and `lengthBytes`; -1 at the end
-    /// @throws MalformedCompressionException when the input is not what the codec writes
-    /// @throws DecompressionLimitException when more than the bound has come out
+    /// @return the number of bytes stored in `target` from index `at`, between 1 and `lengthBytes`;
+    ///   -1 at the end
+    /// @throws MalformedCompressionException if the input is malformed
+    /// @throws DecompressionLimitException if the output exceeds the limit
     public int read(byte[] target, int at, int lengthBytes) {
         int count = pull(target, at, lengthBytes);
         if (count > 0) {
@@ -82,8 +82,7 @@ public final class BoundedDecompressor implements AutoCloseable {
         return count;
     }
 
-    // The native libraries report broken input in their own ways, errors that are no exceptions
-    // among them.
+    // The native libraries report corrupt input in various ways, including by throwing Errors.
     private int pull(byte[] target, int at, int lengthBytes) {
         try {
             return decoder.read(target, at, lengthBytes);
@@ -97,10 +96,10 @@ public final class BoundedDecompressor implements AutoCloseable {
         }
     }
 
-    /// Writes all that is left to the writer index of a buffer.
+    /// Appends all remaining decompressed bytes to a buffer.
     ///
-    /// @throws MalformedCompressionException when the input is not what the codec writes
-    /// @throws DecompressionLimitException when more than the bound comes out
+    /// @throws MalformedCompressionException if the input is malformed
+    /// @throws DecompressionLimitException if the output exceeds the limit
     public void drainTo(ByteBuf target) {
         byte[] chunk = new byte[CHUNK_BYTES];
         for (int count = read(chunk, 0, CHUNK_BYTES);
@@ -110,7 +109,7 @@ public final class BoundedDecompressor implements AutoCloseable {
         }
     }
 
-    /// Bytes that have come out so far.
+    /// The number of bytes decompressed so far.
     public long outputBytes() {
         return outputBytes;
     }
@@ -123,8 +122,8 @@ public final class BoundedDecompressor implements AutoCloseable {
     /// Decompresses a whole stream at once.
     ///
     /// @return a new buffer from `allocator`, owned by the caller
-    /// @throws MalformedCompressionException when the input is not what the codec writes
-    /// @throws DecompressionLimitException when more than the bound comes out
+    /// @throws MalformedCompressionException if the input is malformed
+    /// @throws DecompressionLimitException if the output exceeds the limit
     public static ByteBuf decompress(
             Compression compression,
             ByteBuf source,

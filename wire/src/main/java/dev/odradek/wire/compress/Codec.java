@@ -2,31 +2,32 @@ package dev.odradek.wire.compress;
 
 import io.netty.buffer.ByteBuf;
 
-/// A compression together with the level to compress at.
+/// A compression type together with its level.
 ///
-/// @param level within the compression's range, or its default; ignored where there are no levels
+/// @param level a level within the type's range, or its default; ignored for types without levels
 public record Codec(Compression compression, int level) {
     public static final Codec NONE = of(Compression.NONE);
 
     public Codec {
         boolean known = level >= compression.levelMin() && level <= compression.levelMax();
         if (!known && level != compression.levelDefault()) {
-            throw new IllegalArgumentException(compression.configName() + " has no level " + level);
+            throw new IllegalArgumentException(
+                    "Invalid " + compression.configName() + " compression level " + level);
         }
     }
 
-    /// At the default level of the compression.
+    /// Returns the codec with the default level of the compression type.
     public static Codec of(Compression compression) {
         return new Codec(compression, compression.levelDefault());
     }
 
-    /// Compresses all of a range, as one complete stream.
+    /// Compresses a range of bytes as one complete stream.
     ///
-    /// @param source neither retained nor moved
-    /// @param at absolute index of the first byte
-    /// @param lengthBytes how many bytes, 0 allowed
-    /// @param target the stream is written at its writer index; grows as needed
-    /// @throws CodecUnavailableException when the codec's library does not load here
+    /// @param source the input; it is not retained, and its indexes are not moved
+    /// @param at the absolute index of the first byte
+    /// @param lengthBytes the number of bytes, which may be 0
+    /// @param target receives the stream at its writer index, and grows as needed
+    /// @throws CodecUnavailableException if the codec's library cannot be loaded
     public void compress(ByteBuf source, int at, int lengthBytes, ByteBuf target) {
         try {
             switch (compression) {

@@ -1,15 +1,16 @@
 package dev.odradek.wire.compress;
 
-/// A codec cannot be used here, since its native library does not load. That is the installation's
-/// fault, not that of the data.
+/// Signals that a codec's native library cannot be loaded. This is a problem of the installation,
+/// not of the data.
 public final class CodecUnavailableException extends RuntimeException {
     CodecUnavailableException(Compression compression, LinkageError cause) {
         super(
                 compression.configName()
-                        + " cannot be used on this node, its native library does not load ("
+                        + " is unavailable on this node because its native library failed to"
+                        + " load ("
                         + cause
-                        + "): build Odradek anew, which puts it into broker/target/native, or let"
-                        + " programs run in "
+                        + "): rebuild Odradek, which puts the library into"
+                        + " broker/target/native, or allow execution of files in "
                         + System.getProperty("java.io.tmpdir"),
                 cause);
     }

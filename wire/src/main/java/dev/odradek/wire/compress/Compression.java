@@ -2,7 +2,7 @@ package dev.odradek.wire.compress;
 
 import org.jspecify.annotations.Nullable;
 
-/// How the records of a batch are compressed. Source: Kafka 4.3.1 CompressionType.
+/// The compression type of a record batch. Source: Kafka 4.3.1 CompressionType.
 public enum Compression {
     NONE(0, "none", 0, 0, 0),
     GZIP(1, "gzip", 1, 9, -1),
@@ -31,12 +31,12 @@ public enum Compression {
         return id;
     }
 
-    /// The name in configurations (`compression.type`), lower case.
+    /// The lower-case name used in `compression.type`.
     public String configName() {
         return configName;
     }
 
-    /// The lowest level; the default may lie outside of the range (gzip's -1).
+    /// The lowest level. The default may be outside the range, as gzip's -1 is.
     public int levelMin() {
         return levelMin;
     }
@@ -49,7 +49,7 @@ public enum Compression {
         return levelDefault;
     }
 
-    /// @return the compression with this id; null for 5, 6, 7 and anything else
+    /// @return the compression type with this ID, or null if the ID is unknown
     public static @Nullable Compression of(int id) {
         return id >= 0 && id < BY_ID.length ? BY_ID[id] : null;
     }

@@ -1,11 +1,15 @@
 package dev.odradek.wire.compress;
 
-/// Compressed bytes that hold more than their reader is willing to decompress.
+/// Signals that compressed data expands beyond the reader's limit.
 public final class DecompressionLimitException extends RuntimeException {
     private final long outputBytesMax;
 
     public DecompressionLimitException(Compression compression, long outputBytesMax) {
-        super(compression.configName() + " holds more than " + outputBytesMax + " bytes");
+        super(
+                compression.configName()
+                        + " data decompresses to more than "
+                        + outputBytesMax
+                        + " bytes");
         this.outputBytesMax = outputBytesMax;
     }
 

@@ -13,10 +13,10 @@ import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.xxhash.XXHashFactory;
 import org.xerial.snappy.Snappy;
 
-/// The writing side of the four codecs: all of `source` from `at` on, as one complete stream, at
-/// the writer index of `target`.
+/// The compressors of the four codecs. Each compresses the given range of `source` as one complete
+/// stream and appends it to `target`.
 final class Encoders {
-    // What Xerial's stream takes at a time.
+    // The block size of Xerial's stream.
     private static final int SNAPPY_BLOCK_BYTES = 32 * 1024;
     private static final int DEFLATE_CHUNK_BYTES = 8 * 1024;
     private static final int UNKNOWN_OS = 0xFF;
@@ -67,7 +67,7 @@ final class Encoders {
         try {
             return Snappy.compress(block, 0, count, compressed, 0);
         } catch (IOException e) {
-            throw new UncheckedIOException("snappy refused to compress " + count + " bytes", e);
+            throw new UncheckedIOException("snappy failed to compress " + count + " bytes", e);
         }
     }
 
@@ -79,7 +79,7 @@ final class Encoders {
         target.writeBytes(descriptor);
         int hash = XXHashFactory.fastestInstance().hash32().hash(descriptor, 0, 2, 0);
         target.writeByte(Lz4Frame.headerChecksum(hash));
-        // As in Kafka the default level is the fast compressor, which has no levels.
+        // As in Kafka, the default level selects the fast compressor, which has no levels.
         LZ4Factory factory = LZ4Factory.fastestInstance();
         LZ4Compressor compressor =
                 level == Compression.LZ4.levelDefault()

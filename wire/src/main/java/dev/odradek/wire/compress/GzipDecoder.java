@@ -9,8 +9,8 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/// gzip, one member or several behind each other; what follows the last member and is none is
-/// ignored, and so are the reserved flags, as java.util.zip.GZIPInputStream does. Source: RFC 1952.
+/// Decodes gzip with one or more concatenated members. Like java.util.zip.GZIPInputStream, it
+/// ignores trailing bytes that do not start a member, and the reserved flags. Source: RFC 1952.
 final class GzipDecoder implements Decoder {
     static final int MAGIC = 0x8B1F;
     static final byte DEFLATE = 8;
@@ -45,9 +45,9 @@ final class GzipDecoder implements Decoder {
             if (inflater.finished()) {
                 endMember();
             } else if (inflater.needsDictionary()) {
-                throw new IOException("a preset dictionary is asked for");
+                throw new IOException("a preset dictionary is required");
             } else if (!source.hasRemaining()) {
-                throw new EOFException("stream cut off");
+                throw new EOFException("truncated stream");
             }
         }
         return -1;
@@ -65,7 +65,7 @@ final class GzipDecoder implements Decoder {
         int headerAt = source.position();
         need(HEADER_BYTES);
         if ((source.getShort() & 0xFFFF) != MAGIC || source.get() != DEFLATE) {
-            throw new IOException("no gzip header");
+            throw new IOException("invalid gzip header");
         }
         int flags = source.get();
         source.position(headerAt + HEADER_BYTES);
@@ -95,7 +95,7 @@ final class GzipDecoder implements Decoder {
         crc.update(source.duplicate().limit(source.position()).position(headerAt));
         need(Short.BYTES);
         if ((crc.getValue() & 0xFFFF) != (source.getShort() & 0xFFFF)) {
-            throw new IOException("header checksum differs");
+            throw new IOException("header checksum mismatch");
         }
     }
 
@@ -110,7 +110,7 @@ final class GzipDecoder implements Decoder {
         int storedCrc = source.getInt();
         int storedSize = source.getInt();
         if (storedCrc != (int) crc.getValue() || storedSize != (int) inflater.getBytesWritten()) {
-            throw new IOException("checksum or size in the trailer differs");
+            throw new IOException("checksum or size mismatch in the trailer");
         }
         withinMember = false;
         ended =
@@ -120,7 +120,7 @@ final class GzipDecoder implements Decoder {
 
     private void need(int count) throws IOException {
         if (source.remaining() < count) {
-            throw new EOFException("stream cut off");
+            throw new EOFException("truncated stream");
         }
     }
 

@@ -8,8 +8,8 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
-/// One lz4 frame, see [Lz4Frame]. As Kafka does, it checks the header's and the blocks' checksums
-/// but not the content's, and ignores what follows the frame.
+/// Decodes one lz4 frame, see [Lz4Frame]. Like Kafka, it verifies the header and block checksums
+/// but not the content checksum, and ignores any bytes after the frame.
 final class Lz4Decoder implements Decoder {
     private static final LZ4SafeDecompressor BLOCKS =
             LZ4Factory.fastestInstance().safeDecompressor();
@@ -17,7 +17,7 @@ final class Lz4Decoder implements Decoder {
 
     private static final byte[] NONE = new byte[0];
 
-    // What one compressed byte can stand for at most.
+    // The maximum number of output bytes per compressed byte.
     private static final int EXPANSION_MAX = 255;
 
     private final ByteBuf source;
@@ -26,7 +26,7 @@ final class Lz4Decoder implements Decoder {
     private final boolean headerChecksumIgnored;
     private int next;
     private int flags;
-    // 0 before the header has been read.
+    // 0 until the header has been read.
     private int blockBytesMax;
     private boolean ended;
     private byte[] compressed = NONE;
@@ -35,8 +35,8 @@ final class Lz4Decoder implements Decoder {
     private int currentNext;
     private int currentLimit;
 
-    /// @param headerChecksumIgnored for messages of magic 0, whose writers computed it over the
-    ///   wrong bytes
+    /// @param headerChecksumIgnored true for magic 0 messages, whose writers computed the checksum
+    ///   over the wrong bytes
     Lz4Decoder(ByteBuf source, int from, int until, boolean headerChecksumIgnored) {
         this.source = source;
         this.from = from;
@@ -65,7 +65,7 @@ final class Lz4Decoder implements Decoder {
     private void readHeader() throws IOException {
         need(Lz4Frame.HEADER_BYTES_MIN);
         if (source.getIntLE(next) != Lz4Frame.MAGIC) {
-            throw new IOException("no lz4 frame");
+            throw new IOException("invalid lz4 frame magic");
         }
         int descriptorAt = next + Lz4Frame.MAGIC_BYTES;
         flags = source.getUnsignedByte(descriptorAt);
@@ -77,7 +77,7 @@ final class Lz4Decoder implements Decoder {
         source.getBytes(descriptorAt, descriptor);
         byte checksum = Lz4Frame.headerChecksum(HASH.hash(descriptor, 0, descriptorBytes, 0));
         if (source.getByte(descriptorAt + descriptorBytes) != checksum && !headerChecksumIgnored) {
-            throw new IOException("header checksum differs");
+            throw new IOException("header checksum mismatch");
         }
         next = descriptorAt + descriptorBytes + 1;
         blockBytesMax = Lz4Frame.blockBytesMax(blockDescriptor);
@@ -98,7 +98,8 @@ final class Lz4Decoder implements Decoder {
             return;
         }
         if (size > blockBytesMax) {
-            throw new IOException("block of " + size + " bytes, largest is " + blockBytesMax);
+            throw new IOException(
+                    "block of " + size + " bytes exceeds the maximum of " + blockBytesMax);
         }
         need(Lz4Frame.hasBlockChecksums(flags) ? size + Integer.BYTES : size);
         byte[] input;
@@ -115,7 +116,7 @@ final class Lz4Decoder implements Decoder {
         next += size;
         if (Lz4Frame.hasBlockChecksums(flags)) {
             if (HASH.hash(input, inputAt, size, 0) != source.getIntLE(next)) {
-                throw new IOException("block checksum differs");
+                throw new IOException("block checksum mismatch");
             }
             next += Integer.BYTES;
         }
@@ -134,7 +135,7 @@ final class Lz4Decoder implements Decoder {
 
     private void need(int count) throws IOException {
         if (until - next < count) {
-            throw new EOFException("frame cut off");
+            throw new EOFException("truncated frame");
         }
     }
 

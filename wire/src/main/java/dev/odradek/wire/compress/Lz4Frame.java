@@ -5,16 +5,16 @@ import java.io.IOException;
 /// The fixed parts of an lz4 frame, all little-endian:
 ///
 /// ```
-/// magic uint32 | FLG | BD | content size uint64, if FLG says so | HC
-/// per block: size uint32, highest bit: stored | data | xxHash32 of the data, if FLG says so
-/// 0 uint32 | xxHash32 of the content, if FLG says so
+/// magic uint32 | FLG | BD | content size uint64, if set in FLG | HC
+/// per block: size uint32, highest bit: stored | data | xxHash32 of the data, if set in FLG
+/// 0 uint32 | xxHash32 of the content, if set in FLG
 /// ```
 ///
-/// FLG from the lowest bit: dictionary id, reserved, content checksum, content size, block
-/// checksums, blocks are independent, version (2 bits, 01). BD: bits 4-6 are the largest block's
-/// size, 4 to 7 for 64 KiB to 4 MiB. HC is the second byte of the xxHash32 of FLG to content size.
-/// Source: lz4 frame format 1.6; Kafka takes version 01 with independent blocks and without
-/// dictionary only.
+/// FLG, from the lowest bit: dictionary ID, reserved, content checksum, content size, block
+/// checksums, independent blocks, version (2 bits, 01). BD: bits 4-6 encode the maximum block size,
+/// 4 to 7 for 64 KiB to 4 MiB. HC is the second byte of the xxHash32 of the fields from FLG through
+/// content size. Source: lz4 frame format 1.6; Kafka accepts only version 01 with independent
+/// blocks and no dictionary.
 final class Lz4Frame {
     static final int MAGIC = 0x184D2204;
     static final int MAGIC_BYTES = 4;
@@ -37,10 +37,10 @@ final class Lz4Frame {
     static void check(int flg, int bd) throws IOException {
         if ((flg & REFUSED_FLAGS) != 0
                 || (flg & VERSION_AND_INDEPENDENCE) != VERSION_1_INDEPENDENT) {
-            throw new IOException("frame flags 0x" + Integer.toHexString(flg));
+            throw new IOException("unsupported frame flags 0x" + Integer.toHexString(flg));
         }
         if ((bd & 0x8F) != 0 || bd < BLOCKS_OF_64_KIB) {
-            throw new IOException("block descriptor 0x" + Integer.toHexString(bd));
+            throw new IOException("invalid block descriptor 0x" + Integer.toHexString(bd));
         }
     }
 
@@ -60,7 +60,7 @@ final class Lz4Frame {
         return (flg & CONTENT_CHECKSUM_BIT) != 0;
     }
 
-    /// The header's checksum byte, from the hash of what it covers.
+    /// Returns the header checksum byte for the hash of the frame descriptor.
     static byte headerChecksum(int hash) {
         return (byte) (hash >> 8);
     }

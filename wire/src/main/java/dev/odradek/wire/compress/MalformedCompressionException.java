@@ -1,12 +1,11 @@
 package dev.odradek.wire.compress;
 
-/// Compressed bytes that are not what their codec writes: hostile, cut off or broken.
+/// Signals compressed data that is malformed: corrupt, truncated or malicious.
 public final class MalformedCompressionException extends RuntimeException {
     private final transient Compression compression;
     private final long position;
 
-    /// @param position bytes of compressed input that the codec had taken, counted from its first
-    ///   byte
+    /// @param position the number of compressed bytes that the codec had consumed
     public MalformedCompressionException(Compression compression, long position, String what) {
         super(compression.configName() + " at byte " + position + ": " + what);
         this.compression = compression;

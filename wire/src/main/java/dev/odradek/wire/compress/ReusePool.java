@@ -3,26 +3,27 @@ package dev.odradek.wire.compress;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a bounded number of objects for reuse, without a lock. Each thread starts its search at a
-/// slot of its own, so busy threads mostly get back what they returned and share no cache line.
+/// A lock-free pool of a bounded number of reusable objects. Each thread starts its search at its
+/// own slot, so busy threads usually get back the object that they returned and share no cache
+/// line.
 ///
 /// Thread-safe.
 final class ReusePool<T> {
-    /// References per cache line, at most.
+    /// The maximum number of references in a cache line.
     private static final int STRIDE = 16;
 
     private final int perProcessor;
     private final int capacity;
     private final AtomicReferenceArray<@Nullable T> slots;
 
-    /// @param perProcessor objects that are kept for each processor of the machine
+    /// @param perProcessor the number of objects to keep per available processor
     ReusePool(int perProcessor) {
         this.perProcessor = perProcessor;
         this.capacity = perProcessor * Runtime.getRuntime().availableProcessors();
         this.slots = new AtomicReferenceArray<>(capacity * STRIDE);
     }
 
-    /// Removes an object; null if none was found.
+    /// Removes and returns an object, or returns null if none was found.
     @Nullable T poll() {
         int first = firstSlot();
         for (int i = 0; i < capacity; i++) {
@@ -35,7 +36,7 @@ final class ReusePool<T> {
         return null;
     }
 
-    /// Keeps an object; false if there is no room.
+    /// Adds an object; returns false if the pool is full.
     boolean offer(T object) {
         int first = firstSlot();
         for (int i = 0; i < capacity; i++) {

@@ -1,9 +1,9 @@
 package dev.odradek.wire.compress;
 
-/// Arrays for a codec's blocks, of which a few of the usual size are kept for reuse. What an array
-/// holds when it is taken is anything. Threads: any; an array belongs to one taker at a time.
+/// Scratch arrays for codec blocks. A few arrays of the standard size are pooled, and the content
+/// of an acquired array is undefined. Threads: any; an array belongs to one caller at a time.
 final class ScratchArrays {
-    /// A block of 64 KiB, also one that lz4 or snappy has made larger instead of smaller.
+    /// Fits a 64 KiB block, even one that lz4 or snappy has expanded instead of shrinking.
     static final int USUAL_BYTES = 80 * 1024;
 
     private static final ReusePool<byte[]> KEPT = new ReusePool<>(4);
@@ -18,14 +18,15 @@ final class ScratchArrays {
         return kept == null ? new byte[USUAL_BYTES] : kept;
     }
 
-    /// An array that is not of the usual size is dropped, and so is one too many.
+    /// Returns an array to the pool. It is dropped if it has a non-standard size or the pool is
+    /// full.
     static void giveBack(byte[] array) {
         if (array.length == USUAL_BYTES) {
             boolean _ = KEPT.offer(array);
         }
     }
 
-    /// Swaps an array for one of at least this size.
+    /// Returns `array` if it is large enough, and otherwise releases it and acquires a larger one.
     static byte[] atLeast(int sizeBytes, byte[] array) {
         if (array.length >= sizeBytes) {
             return array;

@@ -5,7 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import org.xerial.snappy.Snappy;
 
-/// snappy in the framing of Xerial's SnappyOutputStream, or without any framing as a few old
+/// Decodes snappy with the framing of Xerial's SnappyOutputStream, or without framing as a few old
 /// clients write it:
 ///
 /// ```
@@ -13,8 +13,8 @@ import org.xerial.snappy.Snappy;
 /// per chunk: compressed size int32 | one snappy block
 /// ```
 ///
-/// A chunk that begins with the magic instead of a size starts a further stream. As Kafka does, it
-/// does not look at the versions, and ignores up to three bytes behind the last chunk.
+/// A chunk that begins with the magic instead of a size starts another stream. Like Kafka, the
+/// decoder ignores the versions and up to three bytes after the last chunk.
 final class SnappyDecoder implements Decoder {
     static final long MAGIC = 0x82534E4150505900L;
     static final int VERSION = 1;
@@ -73,14 +73,18 @@ final class SnappyDecoder implements Decoder {
         if (head == MAGIC_HEAD) {
             need(HEADER_BYTES);
             if (source.getLong(next) != MAGIC) {
-                throw new IOException("no stream header");
+                throw new IOException("invalid stream header");
             }
             next += HEADER_BYTES;
             return;
         }
         if (head <= 0 || head > until - next - Integer.BYTES) {
             throw new IOException(
-                    "chunk of " + head + " bytes where " + (until - next - Integer.BYTES) + " are");
+                    "chunk has invalid size "
+                            + head
+                            + " with "
+                            + (until - next - Integer.BYTES)
+                            + " bytes remaining");
         }
         next += Integer.BYTES;
         decode(head);
@@ -102,9 +106,8 @@ final class SnappyDecoder implements Decoder {
         if (size < 0 || size > (long) EXPANSION_MAX * compressedBytes) {
             throw new IOException(
                     compressedBytes
-                            + " compressed bytes cannot hold the "
-                            + size
-                            + " they announce");
+                            + " compressed bytes cannot expand to the declared size of "
+                            + size);
         }
         if (size > outputBytesMax) {
             throw new DecompressionLimitException(Compression.SNAPPY, outputBytesMax);
@@ -118,7 +121,7 @@ final class SnappyDecoder implements Decoder {
 
     private void need(int count) throws IOException {
         if (until - next < count) {
-            throw new EOFException("stream cut off");
+            throw new EOFException("truncated stream");
         }
     }
 

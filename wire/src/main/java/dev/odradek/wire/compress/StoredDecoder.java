@@ -2,7 +2,7 @@ package dev.odradek.wire.compress;
 
 import io.netty.buffer.ByteBuf;
 
-/// No compression: hands the input on.
+/// Passes uncompressed input through.
 final class StoredDecoder implements Decoder {
     private final ByteBuf source;
     private final int from;

@@ -3,12 +3,13 @@ package dev.odradek.wire.compress;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
 
-/// A few native zstd contexts kept for reuse: making one costs more than compressing a small batch.
-/// Threads: any; a context belongs to one taker at a time.
+/// A small pool of native zstd contexts, because creating one costs more than compressing a small
+/// batch. Threads: any; a context belongs to one caller at a time.
 final class ZstdContexts {
     private static final int KEPT_PER_PROCESSOR = 2;
 
-    // A context keeps its window's memory, so one that has seen much is not kept.
+    // A context retains its window's memory, so one that has processed more than this is not
+    // pooled.
     private static final long KEPT_OUTPUT_BYTES_MAX = 1024 * 1024;
 
     private static final ReusePool<ZstdDecompressCtx> DECOMPRESS =

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// zstd, one frame or several behind each other.
+/// Decodes one or more concatenated zstd frames.
 final class ZstdDecoder implements Decoder {
     private final ByteBuffer source;
     private @Nullable ZstdDecompressCtx context = ZstdContexts.takeDecompress();
@@ -32,7 +32,7 @@ final class ZstdDecoder implements Decoder {
             int taken = source.position();
             frameEnded = open.decompressByteBufferStream(sink, source);
             if (sink.position() == at && source.position() == taken) {
-                throw new EOFException("frame cut off");
+                throw new EOFException("truncated frame");
             }
         }
         int count = sink.position() - at;

@@ -1,11 +1,11 @@
-/// The four compressions of record batches: gzip, snappy in Xerial's framing, lz4 in its frame
-/// format, zstd. Compressing goes from buffer to buffer; decompressing is a bounded stream that
-/// hostile bytes can end in two ways only:
+/// The four compression codecs of record batches: gzip, snappy with Xerial's framing, lz4 in its
+/// frame format, and zstd. Compression goes from buffer to buffer. Decompression is a bounded
+/// stream that malicious input can end in only two ways:
 /// [dev.odradek.wire.compress.MalformedCompressionException] and
-/// [dev.odradek.wire.compress.DecompressionLimitException]. Owns no file.
+/// [dev.odradek.wire.compress.DecompressionLimitException]. This package owns no files.
 ///
-/// Threads: values are immutable; a [dev.odradek.wire.compress.BoundedDecompressor] belongs to
-/// whoever opened it.
+/// Threads: values are immutable; a [dev.odradek.wire.compress.BoundedDecompressor] belongs to the
+/// caller that opened it.
 @NullMarked
 package dev.odradek.wire.compress;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A growing JSON text, without blanks, as Kafka's request log has it.
+/// Builds compact JSON text, without whitespace, as in Kafka's request log.
 public final class JsonText {
     private static final String HIDDEN = "[hidden]";
     private static final String ESCAPED = "\"\\\b\f\n\r\t";
@@ -28,14 +28,14 @@ public final class JsonText {
         return this;
     }
 
-    /// Ends it.
+    /// Ends an object.
     public JsonText close() {
         text.append('}');
         isFirst = false;
         return this;
     }
 
-    /// Begins a field, whose value comes next.
+    /// Begins a field, whose value must be written next.
     public JsonText name(String name) {
         separate();
         quoted(name);
@@ -59,36 +59,36 @@ public final class JsonText {
         return plain(value);
     }
 
-    /// A text, a number, bytes in Base64, a uuid, null, or a map or list of these.
+    /// Writes a string, a number, bytes as Base64, a UUID, null, or a map or list of these.
     public JsonText field(String name, @Nullable Object value) {
         name(name);
         return value(value);
     }
 
-    /// Something that is in JSON already.
+    /// Writes a value that is already JSON.
     public JsonText json(String name, String value) {
         name(name);
         return plain(value);
     }
 
-    /// A field whose value nobody may see.
+    /// Writes a field with its value hidden.
     public JsonText secret(String name) {
         return field(name, HIDDEN);
     }
 
-    /// How much there is in place of what it is.
+    /// Writes the size of the records instead of their content.
     public JsonText size(String name, @Nullable RecordBytes records) {
         return records == null
                 ? field(name, null)
                 : field(name + "SizeInBytes", records.sizeBytes());
     }
 
-    /// A list of what [#field(String, Object)] takes.
+    /// Writes a list of values of the types that [#field(String, Object)] accepts.
     public JsonText list(String name, @Nullable List<?> values) {
         return structs(name, values, this::value);
     }
 
-    /// @param write writes one of them as an object
+    /// @param write writes one element as an object
     public <T> JsonText structs(
             String name, @Nullable List<? extends T> values, Consumer<? super T> write) {
         name(name);
@@ -111,7 +111,7 @@ public final class JsonText {
         return close();
     }
 
-    /// @param write writes it as an object
+    /// @param write writes the value as an object
     public <T> JsonText struct(String name, @Nullable T value, Consumer<? super T> write) {
         name(name);
         if (value == null) {
@@ -151,7 +151,7 @@ public final class JsonText {
         isFirst = false;
     }
 
-    /// What could steer a terminal, or be taken for the end of a line.
+    /// Whether the character could control a terminal or be mistaken for a line break.
     private static boolean isUnseen(char each) {
         return (each >= 0x7F && each < 0xA0) || each == 0x2028 || each == 0x2029;
     }

@@ -1,4 +1,4 @@
-/// Requests and responses as people read them in a log. Most of it is generated.
+/// Formats requests and responses as JSON for logs. Most of the code is generated.
 ///
 /// Threads: each text belongs to one thread at a time.
 @NullMarked

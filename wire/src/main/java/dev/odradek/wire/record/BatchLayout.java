@@ -1,6 +1,6 @@
 package dev.odradek.wire.record;
 
-/// Where the fields of a record batch's header lie, all big-endian:
+/// The offsets of the fields in a record batch header, all big-endian:
 ///
 /// ```
 ///  0        8       12      16 17    21   23       27        35        43        51  53      57      61
@@ -17,8 +17,9 @@ package dev.odradek.wire.record;
 /// (1: log append time), 4 transactional, 5 control, 6 the base timestamp is a delete horizon, 7-15
 /// unused.
 ///
-/// The first four fields lie where they do in the older formats, so a broker sets base offset and
-/// leader epoch without touching what the CRC covers. Source: Kafka 4.3.1 DefaultRecordBatch.
+/// The first four fields are at the same positions as in the older formats. A broker can set the
+/// base offset and leader epoch without changing the bytes that the CRC covers. Source: Kafka 4.3.1
+/// DefaultRecordBatch.
 public final class BatchLayout {
     public static final int BASE_OFFSET_AT = 0;
     public static final int LENGTH_AT = BASE_OFFSET_AT + Long.BYTES;
@@ -35,10 +36,10 @@ public final class BatchLayout {
     public static final int RECORD_COUNT_AT = BASE_SEQUENCE_AT + Integer.BYTES;
     public static final int HEADER_BYTES = RECORD_COUNT_AT + Integer.BYTES;
 
-    /// Offset and length: what comes before the bytes that the length counts.
+    /// The size of the offset and length fields, which the length does not count.
     public static final int PREFIX_BYTES = LEADER_EPOCH_AT;
 
-    /// Enough to know offset, length and magic of a batch in any format.
+    /// The number of bytes needed to read the offset, length and magic of a batch in any format.
     public static final int ANY_MAGIC_BYTES = MAGIC_AT + Byte.BYTES;
 
     public static final byte MAGIC = 2;
@@ -56,7 +57,7 @@ public final class BatchLayout {
     public static final long NO_TIMESTAMP = -1;
     public static final int NO_LEADER_EPOCH = -1;
 
-    // The two older formats, of which each batch is one "message", maybe one that wraps others.
+    // The two older formats, in which each batch is one "message" that may wrap others.
     static final int LEGACY_CRC_AT = PREFIX_BYTES;
     static final int LEGACY_ATTRIBUTES_AT = MAGIC_AT + Byte.BYTES;
     static final int V0_KEY_AT = LEGACY_ATTRIBUTES_AT + Byte.BYTES;
@@ -68,15 +69,15 @@ public final class BatchLayout {
     static {
         if (HEADER_BYTES != 61 || V0_BYTES_MIN != 26 || V1_BYTES_MIN != 34) {
             throw new IllegalStateException(
-                    "the header of a batch is 61 bytes, not " + HEADER_BYTES);
+                    "The batch header must be 61 bytes, but is " + HEADER_BYTES);
         }
     }
 
     private BatchLayout() {}
 
-    /// The fewest bytes a whole batch of this magic can have, offset and length included.
+    /// Returns the minimum size of a batch with this magic, including the offset and length fields.
     ///
-    /// @return -1 for a magic that does not exist
+    /// @return -1 for an unknown magic
     public static int sizeBytesMin(byte magic) {
         return switch (magic) {
             case 0 -> V0_BYTES_MIN;

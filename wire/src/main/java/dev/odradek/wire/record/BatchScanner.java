@@ -8,7 +8,7 @@ import static dev.odradek.wire.record.BatchLayout.PREFIX_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Walks batches that lie one behind the other, without allocating:
+/// Iterates over consecutive batches without allocating:
 ///
 /// ```
 /// scanner.over(buffer, from, until);
@@ -16,18 +16,18 @@ import io.netty.buffer.Unpooled;
 /// if (scanner.end() == BatchScanner.End.MALFORMED) { ... scanner.position() ... }
 /// ```
 ///
-/// Only lengths and magics are looked at, no CRC.
+/// Only the length and magic of each batch are checked, not its CRC.
 public final class BatchScanner {
-    /// Why [#next()] said no.
+    /// The reason why [#next()] returned false.
     public enum End {
-        /// There may be more: `next` has not said no yet.
+        /// `next` has not returned false yet, so there may be more batches.
         NOT_YET,
-        /// The last batch ended where the bytes end.
+        /// The last batch ended exactly at the end of the bytes.
         COMPLETE,
-        /// The bytes end within a batch, as they do after a fetch by size or a crash.
+        /// The bytes end within a batch, as after a size-limited fetch or a crash.
         CUT_OFF,
-        /// An unknown magic or an impossible length: the bytes from [#position()] on are no
-        /// batches.
+        /// A batch has an unknown magic or an invalid length, so the bytes from [#position()] on
+        /// are not batches.
         MALFORMED
     }
 
@@ -37,7 +37,7 @@ public final class BatchScanner {
     private int until;
     private End end = End.COMPLETE;
 
-    /// Starts over, on the bytes `[from, until)` of a buffer.
+    /// Resets the scanner to the bytes `[from, until)` of a buffer.
     ///
     /// @return this
     public BatchScanner over(ByteBuf buffer, int from, int until) {
@@ -48,14 +48,14 @@ public final class BatchScanner {
         return this;
     }
 
-    /// Starts over, on the readable bytes of a buffer.
+    /// Resets the scanner to the readable bytes of a buffer.
     public BatchScanner over(ByteBuf buffer) {
         return over(buffer, buffer.readerIndex(), buffer.writerIndex());
     }
 
-    /// Moves on to the next whole batch.
+    /// Advances to the next complete batch.
     ///
-    /// @return whether there was one; if not, [#end()] says why
+    /// @return whether there was one; if not, [#end()] gives the reason
     public boolean next() {
         if (end != End.NOT_YET) {
             return false;
@@ -80,12 +80,12 @@ public final class BatchScanner {
         return true;
     }
 
-    /// The batch that [#next()] found. The same object every time.
+    /// The current batch. The same view object is reused for every batch.
     public RecordBatchView batch() {
         return view;
     }
 
-    /// Absolute index after the last whole batch so far.
+    /// The absolute index after the last complete batch so far.
     public int position() {
         return next;
     }

@@ -26,52 +26,51 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether what a producer sent for one partition may be appended, and brings the header
-/// into the shape in which the log keeps it. Whatever the bytes, the answer is a
-/// [ValidationOutcome] and never an exception.
+/// Validates the records that a producer sent for one partition, and normalizes the batch header
+/// for the log. For any input, the result is a [ValidationOutcome], never an exception.
 ///
-/// The answers are those of Apache Kafka (ProduceRequest.validateRecords,
-/// UnifiedLog.analyzeAndValidateRecords, LogValidator at 4.3.1), in the same order, except that
-/// these are refused or mended instead of taken or answered with UNKNOWN_SERVER_ERROR:
+/// The checks and their order match Apache Kafka's (ProduceRequest.validateRecords,
+/// UnifiedLog.analyzeAndValidateRecords, LogValidator at 4.3.1). The exceptions are the following
+/// cases, which Kafka accepts or fails with UNKNOWN_SERVER_ERROR:
 ///
-/// - no records at all, bytes after the batch, unknown attribute bits, offsets within the batch
-///   that do not count up by one (consumers would lose records), a producer id without an epoch,
-///   nulls of a size other than -1, compressed records that cannot be decompressed: INVALID_RECORD
-/// - an unknown compression: UNSUPPORTED_COMPRESSION_TYPE
+/// - no records, bytes after the batch, unknown attribute bits, offsets within the batch that do
+///   not increase by one (consumers would lose records), a producer ID without an epoch, nulls with
+///   a size other than -1, compressed records that cannot be decompressed: INVALID_RECORD
+/// - an unknown compression type: UNSUPPORTED_COMPRESSION_TYPE
 /// - records that decompress to more than the rules allow: MESSAGE_TOO_LARGE
-/// - the bits for log append time and delete horizon, a greatest timestamp that is not: set right,
-///   and the CRC renewed
+/// - wrong log append time or delete horizon bits, or a wrong max timestamp: corrected, and the CRC
+///   is recomputed
 ///
-/// Records are walked without an object for each. An instance is reused from batch to batch.
-/// Threads: an instance belongs to one caller at a time; no lock is taken.
+/// Records are iterated without allocating an object for each, and an instance is reused across
+/// batches. Threads: an instance belongs to one caller at a time; no lock is taken.
 public final class BatchValidator {
-    /// A batch with more bad records than this names only the first ones.
+    /// The maximum number of record errors reported for one batch.
     private static final int RECORD_ERRORS_MAX = 1000;
 
     private final RecordBatchView batch = new RecordBatchView();
     private final RecordCursor cursor = new RecordCursor(0);
     private final ByteBufAllocator allocator;
 
-    // Of the records walked last.
+    // Results of the most recent pass over the records.
     private long maxTimestamp;
     private int maxTimestampOffsetDelta;
     private boolean timestampRefused;
     private List<RecordError> recordErrors = List.of();
 
-    /// @param allocator where batches that have to be compressed anew come from
+    /// @param allocator allocates the buffers for batches that must be recompressed
     public BatchValidator(ByteBufAllocator allocator) {
         this.allocator = allocator;
     }
 
-    /// Whether the first batch says it belongs to a transaction; for what has to be decided before
-    /// anything is validated. False for anything that is no batch.
+    /// Whether the header of the first batch has the transactional flag, for decisions that precede
+    /// validation. False if the bytes are not a batch.
     ///
-    /// @param records the readable bytes count; null allowed
+    /// @param records the records as readable bytes; may be null
     public static boolean saysTransactional(@Nullable ByteBuf records) {
         return hasAttribute(records, BatchLayout.TRANSACTIONAL_BIT);
     }
 
-    /// As [#saysTransactional], for compression.
+    /// Like [#saysTransactional], for compression.
     public static boolean saysCompressed(@Nullable ByteBuf records) {
         return hasAttribute(records, BatchLayout.COMPRESSION_MASK);
     }
@@ -85,18 +84,19 @@ public final class BatchValidator {
         return records.getByte(at + MAGIC_AT) == BatchLayout.MAGIC && (attributes & mask) != 0;
     }
 
-    /// Validates what was sent for one partition, and sets its header right in place.
+    /// Validates the records for one partition, and corrects the batch header in place.
     ///
-    /// @param records its readable bytes should be one batch; indexes stay, not retained; null
-    ///   allowed
-    /// @param nowMs epoch ms: the log append time, and what timestamps are compared with
-    /// @throws dev.odradek.wire.compress.CodecUnavailableException when a codec that is needed does
-    ///   not work on this node
+    /// @param records a buffer whose readable bytes should be one batch; it is not retained, and
+    ///   its indexes are not moved; may be null
+    /// @param nowMs the current time in epoch ms, used as the log append time and to validate
+    ///   timestamps
+    /// @throws dev.odradek.wire.compress.CodecUnavailableException if a required codec is
+    ///   unavailable on this node
     public ValidationOutcome validate(
             @Nullable ByteBuf records, ValidationRules rules, long nowMs) {
         try {
             if (records == null || !records.isReadable()) {
-                return invalid("there is no record batch");
+                return invalid("the request contains no record batch");
             }
             Rejected refusal = checkFrame(records);
             if (refusal == null) {
@@ -115,36 +115,37 @@ public final class BatchValidator {
         }
     }
 
-    /// Whether the bytes are exactly one batch of magic 2.
+    /// Checks that the bytes are exactly one batch of magic 2.
     private static @Nullable Rejected checkFrame(ByteBuf records) {
         int at = records.readerIndex();
         int available = records.readableBytes();
         if (available < PREFIX_BYTES) {
-            return invalid(available + " bytes are no record batch");
+            return invalid(available + " bytes are too few for a record batch");
         }
         int length = records.getInt(at + LENGTH_AT);
         if (length < BatchLayout.V0_BYTES_MIN - PREFIX_BYTES) {
-            return corrupt("batch length " + length + " cannot be");
+            return corrupt("invalid batch length " + length);
         }
         if (available < ANY_MAGIC_BYTES) {
-            return invalid(available + " bytes are no record batch");
+            return invalid(available + " bytes are too few for a record batch");
         }
         byte magic = records.getByte(at + MAGIC_AT);
         if (magic < 0 || magic > BatchLayout.MAGIC) {
             return corrupt("unknown magic " + magic);
         }
         if (length > available - PREFIX_BYTES) {
-            return invalid("batch length " + length + " is more than is there");
+            return invalid("batch length " + length + " exceeds the available bytes");
         }
         if (magic != BatchLayout.MAGIC) {
-            return invalid("batches of magic " + magic + " are not taken, only of magic 2");
+            return invalid(
+                    "batches with magic " + magic + " are not supported; only magic 2 is accepted");
         }
         if (length < HEADER_BYTES - PREFIX_BYTES) {
-            return corrupt("batch length " + length + " is less than its header");
+            return corrupt("batch length " + length + " is smaller than the batch header");
         }
         if (length < available - PREFIX_BYTES) {
             return invalid(
-                    "there must be exactly one batch, "
+                    "exactly one batch is allowed, but "
                             + (available - PREFIX_BYTES - length)
                             + " bytes follow the first");
         }
@@ -156,21 +157,25 @@ public final class BatchValidator {
         if (compressionId == Compression.ZSTD.id() && !rules.zstdAllowed()) {
             return rejected(
                     ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-                    "zstd needs version 7 of the Produce request");
+                    "zstd requires Produce request version 7 or later");
         }
         if (batch.baseOffset() != 0) {
-            return invalid("base offset is " + batch.baseOffset() + ", not 0");
+            return invalid("the base offset must be 0, but is " + batch.baseOffset());
         }
         if (batch.sizeBytes() > rules.batchBytesMax()) {
             return tooLarge(batch.sizeBytes(), rules);
         }
         if (!batch.isCrcValid()) {
             return new Rejected(
-                    ErrorCode.CORRUPT_MESSAGE, "the CRC differs", List.of(), Fault.WRONG_CRC);
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the batch is corrupt: CRC mismatch",
+                    List.of(),
+                    Fault.WRONG_CRC);
         }
         if (Compression.of(compressionId) == null) {
             return rejected(
-                    ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "unknown compression " + compressionId);
+                    ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+                    "unknown compression type " + compressionId);
         }
         return checkCounts();
     }
@@ -179,16 +184,22 @@ public final class BatchValidator {
         int count = batch.recordCount();
         int lastOffsetDelta = batch.lastOffsetDelta();
         if (lastOffsetDelta < 0 || count <= 0 || count - 1 != lastOffsetDelta) {
-            return misnumbered(count + " records with a last offset delta of " + lastOffsetDelta);
+            return misnumbered(
+                    "record count "
+                            + count
+                            + " does not match last offset delta "
+                            + lastOffsetDelta);
         }
         if (batch.isControl()) {
             return misnumbered("clients may not write control batches");
         }
         if (batch.hasProducerId() && batch.baseSequence() < 0) {
-            return misnumbered("producer " + batch.producerId() + " without a sequence number");
+            return misnumbered(
+                    "the batch from producer " + batch.producerId() + " has no sequence number");
         }
         if (batch.hasProducerId() && batch.producerEpoch() <= NO_PRODUCER_EPOCH) {
-            return invalid("producer " + batch.producerId() + " without an epoch");
+            return invalid(
+                    "the batch from producer " + batch.producerId() + " has no producer epoch");
         }
         if ((batch.attributes() & UNUSED_BITS) != 0) {
             return invalid("unknown attributes 0x" + Integer.toHexString(batch.attributes()));
@@ -199,7 +210,7 @@ public final class BatchValidator {
     private ValidationOutcome checkRecords(ByteBuf records, ValidationRules rules, long nowMs) {
         boolean logAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         if (batch.isLogAppendTime() && logAppendTime) {
-            // Kafka says so once per record; the records are all alike in this.
+            // Kafka reports this error once per record, but it applies equally to all of them.
             return rejected(
                     ErrorCode.INVALID_TIMESTAMP,
                     "a producer may not set the timestamp type to LogAppendTime");
@@ -234,8 +245,9 @@ public final class BatchValidator {
         return accepted(records, false, batch.sizeBytes());
     }
 
-    /// Whether the header alone does not tell enough: a compacted topic takes only keys, a time
-    /// index needs the greatest timestamp, and a limit on compressed records needs their sizes.
+    /// Whether the records must be read because the header is not enough: a compacted topic
+    /// requires keys, the time index needs the max timestamp, and a limit on compressed records
+    /// needs their sizes.
     private boolean needsRecords(ValidationRules rules) {
         return rules.recordsChecked()
                 || rules.compacted()
@@ -267,15 +279,16 @@ public final class BatchValidator {
             if (cursor.offsetDelta() != index) {
                 throw new MalformedBatchException(
                         cursor.position(),
-                        "record " + index + " has the offset delta " + cursor.offsetDelta());
+                        "record " + index + " has unexpected offset delta " + cursor.offsetDelta());
             }
             if (cursor.hasOddNulls()) {
                 throw new MalformedBatchException(
-                        cursor.position(), "record " + index + " has a null of a size below -1");
+                        cursor.position(),
+                        "record " + index + " encodes a null with a size below -1");
             }
             long timestamp = baseTimestamp + cursor.timestampDelta();
             if (rules.compacted() && !cursor.hasKey()) {
-                refuse(index, "a compacted topic takes no record without a key");
+                refuse(index, "a record for a compacted topic must have a key");
             } else if (createTime && isOutOfBounds(timestamp, rules, nowMs)) {
                 timestampRefused = true;
                 refuse(index, "timestamp " + timestamp + " is out of range");
@@ -287,8 +300,7 @@ public final class BatchValidator {
         }
     }
 
-    // The arithmetic wraps around as Kafka's does, so that timestamps at the ends of the range get
-    // the same answer.
+    // The arithmetic overflows as Kafka's does, so that extreme timestamps get the same result.
     private static boolean isOutOfBounds(long timestamp, ValidationRules rules, long nowMs) {
         if (timestamp == NO_TIMESTAMP) {
             return false;
@@ -312,7 +324,7 @@ public final class BatchValidator {
         return timestampRefused
                 ? new Rejected(
                         ErrorCode.INVALID_TIMESTAMP,
-                        "records with timestamps out of range",
+                        "one or more records have a timestamp that is out of range",
                         errors,
                         Fault.OTHER)
                 : new Rejected(
@@ -364,7 +376,10 @@ public final class BatchValidator {
     private static Rejected tooLarge(int sizeBytes, ValidationRules rules) {
         return rejected(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "a batch of " + sizeBytes + " bytes, the largest is " + rules.batchBytesMax());
+                "the batch size of "
+                        + sizeBytes
+                        + " bytes exceeds the maximum of "
+                        + rules.batchBytesMax());
     }
 
     private static Rejected invalid(String message) {

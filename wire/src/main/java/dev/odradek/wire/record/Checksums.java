@@ -6,7 +6,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/// Checksums over ranges of a [ByteBuf] of any kind; the buffer's indexes stay where they are.
+/// Computes checksums over ranges of any kind of [ByteBuf] without moving its indexes.
 final class Checksums {
     private Checksums() {}
 

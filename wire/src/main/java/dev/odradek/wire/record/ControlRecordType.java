@@ -2,7 +2,8 @@ package dev.odradek.wire.record;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a control record says; the second int16 of its key. Source: Kafka 4.3.1 ControlRecordType.
+/// The type of a control record, stored as the second int16 of its key. Source: Kafka 4.3.1
+/// ControlRecordType.
 public enum ControlRecordType {
     ABORT,
     COMMIT,
@@ -18,7 +19,7 @@ public enum ControlRecordType {
         return (short) ordinal();
     }
 
-    /// @return null for a type that this release does not know, whose records are to be passed over
+    /// @return null for a type that this release does not know; such records must be skipped
     public static @Nullable ControlRecordType of(int id) {
         return id >= 0 && id < BY_ID.length ? BY_ID[id] : null;
     }

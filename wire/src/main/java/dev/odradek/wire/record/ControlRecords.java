@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// key:   version int16 (0) | type int16
-/// value: of ABORT and COMMIT: version int16 (0) | coordinator epoch int32
-///        of the others: the generated message of that name at version 0
+/// value: ABORT and COMMIT: version int16 (0) | coordinator epoch int32
+///        other types: the generated message of that name at version 0
 /// ```
 public final class ControlRecords {
     private static final short KEY_VERSION = 0;
@@ -21,10 +21,10 @@ public final class ControlRecords {
 
     private ControlRecords() {}
 
-    /// Makes the batch a control batch and appends a record to it.
+    /// Marks the batch as a control batch and appends a record to it.
     ///
-    /// @param value the record's value, version prefix included where the type has one; its
-    ///   readable bytes are copied, its indexes stay
+    /// @param value the record's value, including the version prefix if the type has one; its
+    ///   readable bytes are copied, and its indexes are not moved
     public static void append(
             RecordBatchBuilder batch, long timestampMs, ControlRecordType type, ByteBuf value) {
         ByteBuf key = Unpooled.buffer(KEY_BYTES, KEY_BYTES);
@@ -33,9 +33,9 @@ public final class ControlRecords {
         batch.append(timestampMs, key, value);
     }
 
-    /// Makes the batch a transactional control batch and appends the marker, which is all that such
-    /// a batch holds. The caller gives the batch offset, leader epoch and producer (without a
-    /// sequence), and finishes it.
+    /// Marks the batch as a transactional control batch and appends the marker, which is its only
+    /// record. The caller sets the offset, leader epoch and producer (without a sequence), and
+    /// finishes the batch.
     public static void append(RecordBatchBuilder batch, long timestampMs, EndTxnMarker marker) {
         ByteBuf value = Unpooled.buffer(MARKER_BYTES, MARKER_BYTES);
         value.writeShort(MARKER_VERSION).writeInt(marker.coordinatorEpoch());
@@ -45,7 +45,8 @@ public final class ControlRecords {
         append(batch, timestampMs, type, value);
     }
 
-    /// A batch that ends a producer's transaction, without offset and leader epoch.
+    /// Builds a marker batch that ends a producer's transaction. Its offset and leader epoch are
+    /// not set.
     public static ByteBuf markerBatch(
             long producerId, short producerEpoch, long timestampMs, EndTxnMarker marker) {
         ByteBuf target = Unpooled.buffer(MARKER_BATCH_BYTES);
@@ -57,28 +58,28 @@ public final class ControlRecords {
         return target;
     }
 
-    /// The type of the record under a cursor over a control batch.
+    /// Returns the type of the current record of a cursor over a control batch.
     ///
     /// @return null for a type that this release does not know
-    /// @throws MalformedBatchException when the key is none of a control record
+    /// @throws MalformedBatchException if the key is not a valid control record key
     public static @Nullable ControlRecordType typeOf(RecordCursor record) {
         if (record.keySizeBytes() < KEY_BYTES) {
             throw new MalformedBatchException(
                     record.position(),
-                    "control record's key of " + record.keySizeBytes() + " bytes");
+                    "control record key has invalid size " + record.keySizeBytes());
         }
         short version = record.buffer().getShort(record.keyAt());
         if (version < KEY_VERSION) {
             throw new MalformedBatchException(
-                    record.position(), "control record's key of version " + version);
+                    record.position(), "control record key has invalid version " + version);
         }
         return ControlRecordType.of(record.buffer().getShort(record.keyAt() + Short.BYTES));
     }
 
-    /// The marker under a cursor over a control batch.
+    /// Returns the transaction marker in the current record of a cursor over a control batch.
     ///
-    /// @return null when the control record is of another type
-    /// @throws MalformedBatchException when key or value are not what they should be
+    /// @return null if the control record has another type
+    /// @throws MalformedBatchException if the key or value is malformed
     public static @Nullable EndTxnMarker endTxnMarker(RecordCursor record) {
         ControlRecordType type = typeOf(record);
         if (type != ControlRecordType.COMMIT && type != ControlRecordType.ABORT) {
@@ -88,7 +89,7 @@ public final class ControlRecords {
                 || record.buffer().getShort(record.valueAt()) < MARKER_VERSION) {
             throw new MalformedBatchException(
                     record.position(),
-                    "end of transaction in " + record.valueSizeBytes() + " bytes");
+                    "invalid end transaction marker of " + record.valueSizeBytes() + " bytes");
         }
         int coordinatorEpoch = record.buffer().getInt(record.valueAt() + Short.BYTES);
         return new EndTxnMarker(type == ControlRecordType.COMMIT, coordinatorEpoch);

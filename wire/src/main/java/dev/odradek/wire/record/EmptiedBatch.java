@@ -9,17 +9,18 @@ import static dev.odradek.wire.record.BatchLayout.TRANSACTIONAL_BIT;
 
 import io.netty.buffer.ByteBuf;
 
-/// What the cleaner leaves of a batch whose records are all gone but whose place in the log must
-/// stay known: the header alone, with offsets, leader epoch, producer, sequence and greatest
-/// timestamp. Source: Kafka 4.3.1 DefaultRecordBatch.writeEmptyHeader.
+/// Writes the empty batch that the cleaner keeps when it has removed all records of a batch whose
+/// position in the log must be preserved. It is only a header, with the offsets, leader epoch,
+/// producer, sequence and max timestamp. Source: Kafka 4.3.1 DefaultRecordBatch.writeEmptyHeader.
 public final class EmptiedBatch {
     private static final int KEPT_ATTRIBUTES =
             LOG_APPEND_TIME_BIT | TRANSACTIONAL_BIT | CONTROL_BIT;
 
     private EmptiedBatch() {}
 
-    /// @param batch whole or header only; of magic 0 or 1, only offset and timestamp are taken over
-    /// @param target written at its writer index
+    /// @param batch a complete batch or only its header; for magic 0 or 1, only the offset and
+    ///   timestamp are copied
+    /// @param target receives the header at its writer index
     public static void write(RecordBatchView batch, ByteBuf target) {
         int at = target.writerIndex();
         if (batch.magic() == BatchLayout.MAGIC) {

@@ -1,8 +1,8 @@
 package dev.odradek.wire.record;
 
-/// The end of a transaction as the partition's log shows it.
+/// The marker that ends a transaction in a partition's log.
 ///
-/// @param committed false when the transaction was aborted
-/// @param coordinatorEpoch leader epoch of the transaction coordinator that wrote the marker;
-///   fences older ones
+/// @param committed false if the transaction was aborted
+/// @param coordinatorEpoch the leader epoch of the transaction coordinator that wrote the marker,
+///   which fences older coordinators
 public record EndTxnMarker(boolean committed, int coordinatorEpoch) {}

@@ -17,38 +17,39 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the two older formats, which only old data directories still hold. There each batch is one
-/// message:
+/// Reads the two older formats, which only exist in old data directories. In these formats each
+/// batch is one message:
 ///
 /// ```
 /// offset int64 | length int32 | crc uint32 | magic int8 | attributes int8 | timestamp int64, magic 1 only
 ///   | key size int32, key | value size int32, value
 /// ```
 ///
-/// A compressed batch is a message without key whose value is the compressed concatenation of
-/// others. Its own offset is that of the last one inside; the inner offsets are absolute in magic 0
-/// and count from 0 in magic 1. With log append time all inner messages have the outer timestamp.
-/// Source: Kafka 4.3.1 AbstractLegacyRecordBatch.
+/// A compressed batch is a wrapper message without a key, whose value is the compressed
+/// concatenation of the inner messages. The wrapper has the offset of the last inner message. Inner
+/// offsets are absolute in magic 0 and start at 0 in magic 1. With log append time, all inner
+/// messages take the wrapper's timestamp. Source: Kafka 4.3.1 AbstractLegacyRecordBatch.
 public final class LegacyBatches {
     private LegacyBatches() {}
 
-    /// All records of a batch, in order.
+    /// Returns all records of a batch, in order.
     ///
-    /// @param batch of magic 0 or 1, its CRC checked or trusted
-    /// @param decompressedBytesMax the most that it may decompress to
-    /// @return at least one
-    /// @throws MalformedBatchException when the message or one inside is not what it should be
-    /// @throws dev.odradek.wire.compress.MalformedCompressionException when the compressed value is
-    ///   broken
-    /// @throws dev.odradek.wire.compress.DecompressionLimitException when it holds more than the
-    ///   bound
+    /// @param batch a batch of magic 0 or 1 whose CRC is verified or trusted
+    /// @param decompressedBytesMax the maximum decompressed size
+    /// @return at least one record
+    /// @throws MalformedBatchException if the message or an inner message is malformed
+    /// @throws dev.odradek.wire.compress.MalformedCompressionException if the compressed value is
+    ///   corrupt
+    /// @throws dev.odradek.wire.compress.DecompressionLimitException if the decompressed size
+    ///   exceeds the limit
     public static List<LegacyRecord> records(RecordBatchView batch, long decompressedBytesMax) {
         return records(batch, decompressedBytesMax, Integer.MAX_VALUE);
     }
 
-    /// As [#records(RecordBatchView, long)], with a limit on each message of a compressed batch.
+    /// Like [#records(RecordBatchView, long)], with a size limit for each message of a compressed
+    /// batch.
     ///
-    /// @throws OversizedRecordException when one is larger than `recordBytesMax`
+    /// @throws OversizedRecordException if a message is larger than `recordBytesMax`
     public static List<LegacyRecord> records(
             RecordBatchView batch, long decompressedBytesMax, int recordBytesMax) {
         if (!batch.isCompressed()) {
@@ -58,20 +59,20 @@ public final class LegacyBatches {
         return innerRecords(batch, decompressedBytesMax, recordBytesMax);
     }
 
-    /// Offset of the first record, for which a compressed batch has to be decompressed; errors as
-    /// [#records].
+    /// Returns the offset of the first record, decompressing the batch if necessary. Throws the
+    /// same exceptions as [#records].
     public static long firstOffset(RecordBatchView batch, long decompressedBytesMax) {
         return batch.isCompressed()
                 ? records(batch, decompressedBytesMax).getFirst().offset()
                 : batch.lastOffset();
     }
 
-    /// Writes the records of a batch as one batch of magic 2: same offsets, timestamps, kind of
-    /// timestamps and compression. Records of magic 0 keep having no timestamp. Errors as
-    /// [#records].
+    /// Writes the records of a batch as one batch of magic 2, with the same offsets, timestamps,
+    /// timestamp type and compression. Records of magic 0 still have no timestamp. Throws the same
+    /// exceptions as [#records].
     ///
-    /// @param target written at its writer index
-    /// @return size of the written batch
+    /// @param target receives the batch at its writer index
+    /// @return the size of the written batch
     public static int upConvert(RecordBatchView batch, long decompressedBytesMax, ByteBuf target) {
         List<LegacyRecord> records = records(batch, decompressedBytesMax);
         try (RecordBatchBuilder builder =
@@ -83,7 +84,7 @@ public final class LegacyBatches {
             for (LegacyRecord record : records) {
                 if (record.offset() < builder.nextOffset()) {
                     throw new MalformedBatchException(
-                            batch.at(), "message at offset " + record.offset() + " out of order");
+                            batch.at(), "out-of-order message with offset " + record.offset());
                 }
                 builder.append(
                         record.offset(),
@@ -100,7 +101,8 @@ public final class LegacyBatches {
             RecordBatchView batch, long bytesMax, int recordBytesMax) {
         Compression compression = batch.compression();
         if (compression == Compression.ZSTD) {
-            throw new MalformedBatchException(batch.at(), "zstd in magic " + batch.magic());
+            throw new MalformedBatchException(
+                    batch.at(), "zstd is not supported with magic " + batch.magic());
         }
         LegacyRecord wrapper =
                 message(batch.buffer(), batch.at(), batch.endAt(), batch.maxTimestamp(), 0);
@@ -123,7 +125,8 @@ public final class LegacyBatches {
             at += sizeBytes;
         }
         if (starts.isEmpty()) {
-            throw new MalformedBatchException(batch.at(), "compressed message with none inside");
+            throw new MalformedBatchException(
+                    batch.at(), "compressed message without inner messages");
         }
         long baseOffset = innerBaseOffset(batch, inner.getLong(starts.getLast()));
         long outerTimestamp = batch.isLogAppendTime() ? batch.maxTimestamp() : NO_TIMESTAMP;
@@ -132,7 +135,7 @@ public final class LegacyBatches {
             int endAt = start + innerSizeBytes(inner, start);
             int attributes = inner.getByte(start + BatchLayout.LEGACY_ATTRIBUTES_AT);
             if ((attributes & COMPRESSION_MASK) != 0) {
-                throw new MalformedBatchException(start, "compressed message inside of another");
+                throw new MalformedBatchException(start, "nested compressed message");
             }
             boolean timed = inner.getByte(start + BatchLayout.MAGIC_AT) == 1;
             long timestampMs = timed ? inner.getLong(start + V1_TIMESTAMP_AT) : NO_TIMESTAMP;
@@ -144,8 +147,8 @@ public final class LegacyBatches {
         return records;
     }
 
-    // Plain memory of the heap: records of old directories are read rarely, and so nobody has to
-    // release anything.
+    // Decompresses into unpooled heap memory, which callers need not release. Legacy records are
+    // rarely read.
     private static ByteBuf decompress(
             byte magic, Compression compression, ByteBuf value, long bytesMax) {
         int at = value.readerIndex();
@@ -162,14 +165,17 @@ public final class LegacyBatches {
     }
 
     private static long innerBaseOffset(RecordBatchView batch, long lastInnerOffset) {
-        // librdkafka of old left the outer offset at 0.
+        // Old versions of librdkafka left the wrapper's offset at 0.
         if (batch.magic() == 0 || batch.lastOffset() == 0) {
             return 0;
         }
         if (batch.lastOffset() < lastInnerOffset) {
             throw new MalformedBatchException(
                     batch.at(),
-                    "offset " + batch.lastOffset() + " around inner offset " + lastInnerOffset);
+                    "wrapper offset "
+                            + batch.lastOffset()
+                            + " is below inner offset "
+                            + lastInnerOffset);
         }
         return batch.lastOffset() - lastInnerOffset;
     }
@@ -177,7 +183,7 @@ public final class LegacyBatches {
     private static int innerSizeBytes(ByteBuf inner, int at) {
         int length = inner.getInt(at + LENGTH_AT);
         if (length < BatchLayout.V0_BYTES_MIN - PREFIX_BYTES) {
-            throw new MalformedBatchException(at + LENGTH_AT, "message of " + length + " bytes");
+            throw new MalformedBatchException(at + LENGTH_AT, "invalid message length " + length);
         }
         return length > Integer.MAX_VALUE - PREFIX_BYTES
                 ? Integer.MAX_VALUE
@@ -189,7 +195,7 @@ public final class LegacyBatches {
         byte magic = buffer.getByte(at + BatchLayout.MAGIC_AT);
         if (magic != 0 && magic != 1) {
             throw new MalformedBatchException(
-                    at + BatchLayout.MAGIC_AT, "message of magic " + magic);
+                    at + BatchLayout.MAGIC_AT, "invalid message magic " + magic);
         }
         int keySizeAt = at + (magic == 0 ? V0_KEY_AT : V1_KEY_AT);
         ByteBuf key = blob(buffer, keySizeAt, endAt);
@@ -202,7 +208,8 @@ public final class LegacyBatches {
         int available = endAt - sizeAt - Integer.BYTES;
         int size = available < 0 ? Integer.MAX_VALUE : buffer.getInt(sizeAt);
         if (size > available) {
-            throw new MalformedBatchException(sizeAt, "key or value beyond the end of its message");
+            throw new MalformedBatchException(
+                    sizeAt, "key or value extends beyond the end of its message");
         }
         return size < 0 ? null : buffer.slice(sizeAt + Integer.BYTES, size);
     }

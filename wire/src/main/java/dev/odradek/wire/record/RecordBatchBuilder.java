@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one record batch of magic 2 at the writer index of a buffer that the caller owns and that
-/// grows as needed:
+/// Writes one record batch of magic 2 at the writer index of a buffer, which the caller owns and
+/// which grows as needed:
 ///
 /// ```
 /// var batch = new RecordBatchBuilder(target, Codec.NONE).baseOffset(17).leaderEpoch(3);
@@ -21,16 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// int sizeBytes = batch.finish();
 /// ```
 ///
-/// What is said about the batch as a whole (`baseOffset` and so on) may be said any time before
-/// `finish`, except base offset, base timestamp and delete horizon: before the first record. For
-/// the same input the bytes are those that Kafka writes, up to what the compression libraries make
-/// of them.
+/// Batch properties may be set at any time before `finish`, except for the base offset, base
+/// timestamp and delete horizon, which must be set before the first record. For the same input, the
+/// bytes are identical to Kafka's, apart from differences between compression libraries.
 public final class RecordBatchBuilder implements AutoCloseable {
     private final ByteBuf target;
     private final int startAt;
     private final Codec codec;
-    // Where records are written: the target itself, or a buffer of our own that finish() compresses
-    // from.
+    // The buffer that records are written to: the target itself, or a private buffer that finish()
+    // compresses.
     private final ByteBuf records;
     private final int recordsAt;
 
@@ -52,7 +51,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     private int recordCount;
     private boolean finished;
 
-    /// @param target where the batch goes; stays the caller's
+    /// @param target receives the batch; the caller retains ownership
     public RecordBatchBuilder(ByteBuf target, Codec codec) {
         this.target = target;
         this.codec = codec;
@@ -66,15 +65,15 @@ public final class RecordBatchBuilder implements AutoCloseable {
         this.recordsAt = records.writerIndex();
     }
 
-    /// Offset of the first record; 0 unless said.
+    /// Sets the offset of the first record; the default is 0.
     public RecordBatchBuilder baseOffset(long baseOffset) {
         checkNoRecords("base offset");
         this.baseOffset = baseOffset;
         return this;
     }
 
-    /// The batch keeps this as its last offset even if its last record lies before it, as a cleaned
-    /// one does.
+    /// Sets the last offset of the batch, which may be after its last record, as in a compacted
+    /// batch.
     public RecordBatchBuilder lastOffset(long lastOffset) {
         this.lastOffsetDeltaForced = Math.toIntExact(lastOffset - baseOffset);
         return this;
@@ -85,8 +84,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return this;
     }
 
-    /// @param baseSequence sequence number of the first record; -1 for none, as markers and cleaned
-    ///   batches may have
+    /// @param baseSequence the sequence number of the first record, or -1 for none, as in markers
+    ///   and some compacted batches
     public RecordBatchBuilder producer(long producerId, short epoch, int baseSequence) {
         this.producerId = producerId;
         this.producerEpoch = epoch;
@@ -104,15 +103,15 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return this;
     }
 
-    /// Gives all records the time at which they are appended to the log.
+    /// Sets the log append time, which applies to all records.
     public RecordBatchBuilder logAppendTime(long timestampMs) {
         this.logAppendTime = true;
         this.logAppendTimeMs = timestampMs;
         return this;
     }
 
-    /// Says what the records' timestamps are counted from; the first record's timestamp unless
-    /// said.
+    /// Sets the base for the timestamp deltas of the records; the default is the first record's
+    /// timestamp.
     public RecordBatchBuilder baseTimestamp(long timestampMs) {
         checkNoRecords("base timestamp");
         this.baseTimestamp = timestampMs;
@@ -120,28 +119,28 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return this;
     }
 
-    /// The time from which tombstones and markers in this batch may be removed, epoch ms. It takes
-    /// the place of the base timestamp.
+    /// Sets the time, in epoch ms, after which tombstones and markers in this batch may be removed.
+    /// It replaces the base timestamp.
     public RecordBatchBuilder deleteHorizonMs(long timestampMs) {
         baseTimestamp(timestampMs);
         this.deleteHorizon = true;
         return this;
     }
 
-    /// Appends a record at the offset after the last.
+    /// Appends a record at the next offset.
     ///
-    /// @param key its readable bytes are copied, its indexes stay
-    /// @param value its readable bytes are copied, its indexes stay
+    /// @param key its readable bytes are copied, and its indexes are not moved
+    /// @param value its readable bytes are copied, and its indexes are not moved
     public void append(long timestampMs, @Nullable ByteBuf key, @Nullable ByteBuf value) {
         append(nextOffset(), timestampMs, key, value, List.of());
     }
 
-    /// Appends a record at the offset after the last.
+    /// Appends a record at the next offset.
     public void append(long timestampMs, byte @Nullable [] key, byte @Nullable [] value) {
         append(nextOffset(), timestampMs, key, value, List.of());
     }
 
-    /// @param offset greater than the last record's, not less than the base offset
+    /// @param offset greater than the previous record's offset, and at least the base offset
     public void append(
             long offset,
             long timestampMs,
@@ -162,7 +161,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
         writeHeaders(headers);
     }
 
-    /// @param offset greater than the last record's, not less than the base offset
+    /// @param offset greater than the previous record's offset, and at least the base offset
     public void append(
             long offset,
             long timestampMs,
@@ -183,15 +182,15 @@ public final class RecordBatchBuilder implements AutoCloseable {
         writeHeaders(headers);
     }
 
-    /// Appends the record under a cursor with its offset, timestamp, key, value and headers; these
-    /// are copied as they lie, without being looked into.
+    /// Appends the current record of a cursor with its offset and timestamp. Key, value and headers
+    /// are copied without being parsed.
     ///
-    /// @param cursor opened with [RecordCursor#open]
+    /// @param cursor a cursor opened with [RecordCursor#open]
     public void append(RecordCursor cursor) {
         append(cursor, cursor.offset(), cursor.timestamp());
     }
 
-    /// As [#append(RecordCursor)], with another offset and timestamp.
+    /// Like [#append(RecordCursor)], with a different offset and timestamp.
     public void append(RecordCursor cursor, long offset, long timestampMs) {
         int bodyAt = cursor.bodyAt();
         int bodySize = cursor.bodyEndAt() - bodyAt;
@@ -201,11 +200,14 @@ public final class RecordBatchBuilder implements AutoCloseable {
 
     private void begin(long offset, long timestampMs, int bodySize) {
         if (finished) {
-            throw new IllegalStateException("the batch is finished");
+            throw new IllegalStateException("the batch is already finished");
         }
         if (offset < nextOffset()) {
             throw new IllegalArgumentException(
-                    "record at offset " + offset + " after " + (nextOffset() - 1));
+                    "record offset "
+                            + offset
+                            + " is not greater than the previous offset "
+                            + (nextOffset() - 1));
         }
         int offsetDelta = Math.toIntExact(offset - baseOffset);
         if (!baseTimestampKnown) {
@@ -261,22 +263,22 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return recordCount;
     }
 
-    /// The offset that the next appended record gets; the base offset while there is none.
+    /// The offset of the next appended record; the base offset while the batch is empty.
     public long nextOffset() {
         return baseOffset + lastOffsetDelta + 1;
     }
 
-    /// Greatest timestamp so far; -1 while there is no record.
+    /// The largest timestamp so far; -1 while the batch is empty.
     public long maxTimestamp() {
         return maxTimestamp;
     }
 
-    /// Size of the batch if it were finished now; before compression, if there is one.
+    /// The size of the batch if it were finished now, before any compression.
     public int estimatedSizeBytes() {
         return HEADER_BYTES + records.writerIndex() - recordsAt;
     }
 
-    /// [#estimatedSizeBytes()] after one more record without headers.
+    /// Returns [#estimatedSizeBytes()] as it would be after one more record without headers.
     ///
     /// @param keySizeBytes -1 for null
     /// @param valueSizeBytes -1 for null
@@ -290,14 +292,14 @@ public final class RecordBatchBuilder implements AutoCloseable {
         return estimatedSizeBytes() + Varints.sizeOfInt(sizeBytes) + sizeBytes;
     }
 
-    /// Compresses what is to be compressed and writes the header. A batch without records is
-    /// written as the cleaner writes one: header only, so that offsets and the producer's sequence
-    /// stay known.
+    /// Compresses the records if required, and writes the header. A batch without records is
+    /// written as a header only, as the cleaner does, which preserves the offsets and the
+    /// producer's sequence.
     ///
-    /// @return size of the whole batch, which ends at the target's writer index
+    /// @return the size of the whole batch, which ends at the target's writer index
     public int finish() {
         if (finished) {
-            throw new IllegalStateException("the batch is finished");
+            throw new IllegalStateException("the batch is already finished");
         }
         finished = true;
         if (isCompressed()) {
@@ -350,8 +352,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
                 | (deleteHorizon ? BatchLayout.DELETE_HORIZON_BIT : 0);
     }
 
-    /// Gives up an unfinished batch: the target is as it was before. Nothing happens after
-    /// [#finish()].
+    /// Discards an unfinished batch and restores the target. Does nothing after [#finish()].
     @Override
     public void close() {
         if (!finished) {
@@ -365,7 +366,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
 
     private void checkNoRecords(String what) {
         if (recordCount > 0) {
-            throw new IllegalStateException(what + " set after the first record");
+            throw new IllegalStateException(what + " must be set before the first record");
         }
     }
 }

@@ -33,25 +33,25 @@ import dev.odradek.wire.compress.Compression;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// A window on one record batch inside a buffer; see [BatchLayout] for the drawing. It can be moved
-/// from batch to batch and no access allocates. It neither retains nor moves the buffer and dies
-/// with its bytes.
+/// A reusable view of one record batch in a buffer; see [BatchLayout] for the layout. It can be
+/// moved from batch to batch, and no accessor allocates. It does not retain the buffer or move its
+/// indexes, and is valid only as long as the bytes are.
 ///
-/// Batches of magic 0 and 1 can be looked at too: their offset field is the offset of the *last*
-/// record, they have no producer, no leader epoch and no record count (0 here; [LegacyBatches]
-/// finds it), and no header beyond the attributes.
+/// Batches of magic 0 and 1 are also supported. Their offset field holds the offset of the *last*
+/// record, and they have no producer, no leader epoch, no record count (0 here; use
+/// [LegacyBatches]) and no header fields after the attributes.
 public final class RecordBatchView {
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private int at;
     private byte magic;
 
-    /// Moves onto a whole batch.
+    /// Positions the view on a complete batch.
     ///
-    /// @param buffer read up to its writer index
-    /// @param at absolute index of the batch's first byte
+    /// @param buffer the buffer, which is read up to its writer index
+    /// @param at the absolute index of the batch's first byte
     /// @return this
-    /// @throws MalformedBatchException when there is no whole batch there: fewer bytes than its
-    ///   header, an unknown magic, a length too short for its magic or longer than what is there
+    /// @throws MalformedBatchException if there is no complete batch: the header is truncated, the
+    ///   magic is unknown, or the length is too short for the magic or exceeds the available bytes
     public RecordBatchView wrap(ByteBuf buffer, int at) {
         int sizeBytes = checkedSizeBytes(buffer, at);
         if (sizeBytes > buffer.writerIndex() - at) {
@@ -59,18 +59,18 @@ public final class RecordBatchView {
                     at + LENGTH_AT,
                     "batch of "
                             + sizeBytes
-                            + " bytes where only "
+                            + " bytes is truncated to "
                             + (buffer.writerIndex() - at)
-                            + " are");
+                            + " bytes");
         }
         return set(buffer, at);
     }
 
-    /// Moves onto a batch of which only the header need be there; what lies beyond it must not be
-    /// asked for (records, CRC check, log append time).
+    /// Positions the view on a batch of which only the header needs to be present. Methods that
+    /// need more (records, CRC check, log append time) must not be called.
     ///
-    /// @throws MalformedBatchException when fewer bytes than the header are there, the magic is
-    ///   unknown, or the length too short for its magic
+    /// @throws MalformedBatchException if the header is truncated, the magic is unknown, or the
+    ///   length is too short for the magic
     public RecordBatchView wrapHeader(ByteBuf buffer, int at) {
         checkedSizeBytes(buffer, at);
         return set(buffer, at);
@@ -86,7 +86,8 @@ public final class RecordBatchView {
     private static int checkedSizeBytes(ByteBuf buffer, int at) {
         int available = buffer.writerIndex() - at;
         if (at < 0 || available < BatchLayout.ANY_MAGIC_BYTES) {
-            throw new MalformedBatchException(at, "batch header cut off: " + available + " bytes");
+            throw new MalformedBatchException(
+                    at, "truncated batch header of " + available + " bytes");
         }
         byte magic = buffer.getByte(at + MAGIC_AT);
         int sizeBytesMin = BatchLayout.sizeBytesMin(magic);
@@ -96,50 +97,51 @@ public final class RecordBatchView {
         int length = buffer.getInt(at + LENGTH_AT);
         if (length < sizeBytesMin - PREFIX_BYTES || length > Integer.MAX_VALUE - PREFIX_BYTES) {
             throw new MalformedBatchException(
-                    at + LENGTH_AT, "batch length " + length + " cannot be, magic " + magic);
+                    at + LENGTH_AT, "invalid batch length " + length + " for magic " + magic);
         }
         if (available < sizeBytesMin) {
-            throw new MalformedBatchException(at, "batch header cut off: " + available + " bytes");
+            throw new MalformedBatchException(
+                    at, "truncated batch header of " + available + " bytes");
         }
         return length + PREFIX_BYTES;
     }
 
-    /// The buffer that the batch lies in; not owned.
+    /// The buffer that contains the batch; not owned by the view.
     public ByteBuf buffer() {
         return buffer;
     }
 
-    /// Absolute index of the first byte in [#buffer()].
+    /// The absolute index of the batch's first byte in [#buffer()].
     public int at() {
         return at;
     }
 
-    /// Absolute index after the last byte of the batch.
+    /// The absolute index after the batch's last byte.
     public int endAt() {
         return at + sizeBytes();
     }
 
-    /// Absolute index of the first byte after the header: of the records, compressed or not.
+    /// The absolute index of the first byte after the header, where the records begin.
     public int recordsAt() {
         return at + HEADER_BYTES;
     }
 
-    /// Bytes of the records as they lie there, compressed or not.
+    /// The size of the records as stored, whether compressed or not.
     public int recordsSizeBytes() {
         return sizeBytes() - HEADER_BYTES;
     }
 
-    /// The whole batch as a slice: not retained, shares the bytes.
+    /// Returns the whole batch as a slice that shares the bytes and is not retained.
     public ByteBuf slice() {
         return buffer.slice(at, sizeBytes());
     }
 
-    /// Offset of the first record; of the last for magic 0 and 1, whose offset field means that.
+    /// The offset of the first record. For magic 0 and 1, the offset of the last record.
     public long baseOffset() {
         return buffer.getLong(at + BASE_OFFSET_AT);
     }
 
-    /// Offset of the last record, also when that record has been compacted away.
+    /// The offset of the last record, even if compaction has removed that record.
     public long lastOffset() {
         return magic == 2 ? baseOffset() + lastOffsetDelta() : baseOffset();
     }
@@ -153,7 +155,7 @@ public final class RecordBatchView {
         return magic == 2 ? buffer.getInt(at + LAST_OFFSET_DELTA_AT) : 0;
     }
 
-    /// Size of the whole batch, offset and length fields included.
+    /// The size of the whole batch, including the offset and length fields.
     public int sizeBytes() {
         return PREFIX_BYTES + buffer.getInt(at + LENGTH_AT);
     }
@@ -166,12 +168,12 @@ public final class RecordBatchView {
         return magic;
     }
 
-    /// The checksum as stored: CRC-32C over everything after it (CRC-32 for magic 0 and 1).
+    /// The stored checksum: the CRC-32C of everything after it (CRC-32 for magic 0 and 1).
     public int crc() {
         return buffer.getInt(at + (magic == 2 ? CRC_AT : LEGACY_CRC_AT));
     }
 
-    /// Computes the checksum of the bytes as they are; no change.
+    /// Computes the checksum of the current bytes without modifying them.
     public int computeCrc() {
         return magic == 2
                 ? Checksums.crc32c(buffer, at + ATTRIBUTES_AT, sizeBytes() - ATTRIBUTES_AT)
@@ -182,20 +184,20 @@ public final class RecordBatchView {
         return crc() == computeCrc();
     }
 
-    /// All attribute bits, 16 for magic 2, else 8.
+    /// All attribute bits: 16 for magic 2, otherwise 8.
     public int attributes() {
         return magic == 2
                 ? buffer.getUnsignedShort(at + ATTRIBUTES_AT)
                 : buffer.getUnsignedByte(at + LEGACY_ATTRIBUTES_AT);
     }
 
-    /// @throws MalformedBatchException when the attributes name a compression that does not exist;
-    ///   who does not trust the batch asks [#compressionId()]
+    /// @throws MalformedBatchException if the compression type is unknown; use [#compressionId()]
+    ///   for an untrusted batch
     public Compression compression() {
         Compression compression = Compression.of(compressionId());
         if (compression == null) {
             throw new MalformedBatchException(
-                    at + ATTRIBUTES_AT, "unknown compression " + compressionId());
+                    at + ATTRIBUTES_AT, "unknown compression type " + compressionId());
         }
         return compression;
     }
@@ -220,19 +222,19 @@ public final class RecordBatchView {
         return magic > 0 && (attributes() & LOG_APPEND_TIME_BIT) != 0;
     }
 
-    /// Whether the base timestamp is a delete horizon: the cleaner's note when tombstones and
-    /// markers in the batch may go.
+    /// Whether the base timestamp is a delete horizon, which the cleaner sets to the time when
+    /// tombstones and markers in the batch may be removed.
     public boolean hasDeleteHorizon() {
         return magic == 2 && (attributes() & DELETE_HORIZON_BIT) != 0;
     }
 
-    /// The time from which tombstones in this batch may be removed, in epoch ms; -1 when there is
-    /// none.
+    /// The time in epoch ms after which tombstones in this batch may be removed; -1 if it is not
+    /// set.
     public long deleteHorizonMs() {
         return hasDeleteHorizon() ? baseTimestamp() : NO_TIMESTAMP;
     }
 
-    /// What the records' timestamp deltas count from, epoch ms; -1 for magic 0.
+    /// The base of the records' timestamp deltas in epoch ms; -1 for magic 0.
     public long baseTimestamp() {
         return switch (magic) {
             case 2 -> buffer.getLong(at + BASE_TIMESTAMP_AT);
@@ -241,13 +243,13 @@ public final class RecordBatchView {
         };
     }
 
-    /// The greatest timestamp of the records, or the log append time, epoch ms; -1 when there is
-    /// none.
+    /// The largest record timestamp, or the log append time, in epoch ms; -1 if the batch has no
+    /// timestamp.
     public long maxTimestamp() {
         return magic == 2 ? buffer.getLong(at + MAX_TIMESTAMP_AT) : baseTimestamp();
     }
 
-    /// -1 when the batch has no producer id.
+    /// The producer ID, or -1 if the batch has none.
     public long producerId() {
         return magic == 2 ? buffer.getLong(at + PRODUCER_ID_AT) : NO_PRODUCER_ID;
     }
@@ -260,18 +262,19 @@ public final class RecordBatchView {
         return magic == 2 ? buffer.getShort(at + PRODUCER_EPOCH_AT) : NO_PRODUCER_EPOCH;
     }
 
-    /// Sequence number of the first record; -1 when there is none.
+    /// The sequence number of the first record, or -1 if the batch has none.
     public int baseSequence() {
         return magic == 2 ? buffer.getInt(at + BASE_SEQUENCE_AT) : NO_SEQUENCE;
     }
 
-    /// Sequence number of the last record; after 2^31-1 comes 0. -1 when there is none.
+    /// The sequence number of the last record, wrapping from 2^31-1 to 0, or -1 if the batch has
+    /// none.
     public int lastSequence() {
         int base = baseSequence();
         return base == NO_SEQUENCE ? NO_SEQUENCE : (base + lastOffsetDelta()) & Integer.MAX_VALUE;
     }
 
-    /// Records in the batch; 0 for one that the cleaner has emptied, and for magic 0 and 1.
+    /// The number of records; 0 for a batch that the cleaner has emptied, and for magic 0 and 1.
     public int recordCount() {
         return magic == 2 ? buffer.getInt(at + RECORD_COUNT_AT) : 0;
     }
@@ -282,34 +285,34 @@ public final class RecordBatchView {
         buffer.setLong(at + BASE_OFFSET_AT, baseOffset);
     }
 
-    /// Sets the leader epoch in place; the CRC does not cover it. Nothing happens to magic 0 and 1,
-    /// which have none.
+    /// Sets the leader epoch in place; the CRC does not cover it. Does nothing for magic 0 and 1,
+    /// which have no leader epoch.
     public void partitionLeaderEpoch(int epoch) {
         if (magic == 2) {
             buffer.setInt(at + LEADER_EPOCH_AT, epoch);
         }
     }
 
-    /// Makes this a batch of log append time, and renews the CRC. Magic 2 only.
+    /// Switches the batch to log append time and recomputes the CRC. Magic 2 only.
     ///
-    /// @param timestampMs the timestamp of all its records from now on
+    /// @param timestampMs the new timestamp of all its records
     public void logAppendTime(long timestampMs) {
         attributes(attributes() | LOG_APPEND_TIME_BIT);
         maxTimestamp(timestampMs);
         renewCrc();
     }
 
-    /// Sets all attribute bits in place; the CRC is wrong until [#renewCrc()]. Magic 2 only.
+    /// Sets all attribute bits in place; the CRC is invalid until [#renewCrc()]. Magic 2 only.
     void attributes(int attributes) {
         buffer.setShort(at + ATTRIBUTES_AT, attributes);
     }
 
-    /// Sets the greatest timestamp in place; the CRC is wrong until [#renewCrc()]. Magic 2 only.
+    /// Sets the max timestamp in place; the CRC is invalid until [#renewCrc()]. Magic 2 only.
     void maxTimestamp(long timestampMs) {
         buffer.setLong(at + MAX_TIMESTAMP_AT, timestampMs);
     }
 
-    /// Writes the CRC of the bytes as they are. Magic 2 only.
+    /// Recomputes and stores the CRC. Magic 2 only.
     void renewCrc() {
         buffer.setInt(at + CRC_AT, computeCrc());
     }

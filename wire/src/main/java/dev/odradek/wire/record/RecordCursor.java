@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the records of a batch of magic 2 without an object per record:
+/// Iterates over the records of a magic 2 batch without allocating an object per record:
 ///
 /// ```
 /// try (var cursor = new RecordCursor(limit)) {
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// A record lies as follows; varints are zigzag, a negative size means null:
+/// A record has the following layout. Varints are zigzag-encoded, and a negative size means null:
 ///
 /// ```
 /// length varint | attributes int8 | timestamp delta varlong | offset delta varint
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///   | header count varint, then per header: key size varint, key | value size varint, value
 /// ```
 ///
-/// Where the batch is compressed, its stream is decompressed in chunks into a window that is at
-/// least as large as the current record and is reused from batch to batch; what [#buffer()] shows
-/// is valid until the next call of [#next()]. Where it is not, the window is the batch's own
-/// buffer. Every length is checked against what is really there.
+/// A compressed batch is decompressed in chunks into a window that is at least as large as the
+/// current record and is reused across batches. The content of [#buffer()] is valid until the next
+/// call to [#next()]. For an uncompressed batch, the window is the batch's own buffer. Every length
+/// is checked against the bytes that are actually present.
 public final class RecordCursor implements AutoCloseable {
-    /// Size of the largest record that fits into an array; the default of
+    /// The size of the largest record that fits into an array, and the default of
     /// `max.decompressed.message.bytes`.
     public static final int RECORD_BYTES_MAX = Integer.MAX_VALUE - 8;
 
@@ -47,11 +47,10 @@ public final class RecordCursor implements AutoCloseable {
     private ByteBuf chunkView = Unpooled.EMPTY_BUFFER;
     private @Nullable BoundedDecompressor source;
     private ByteBuf window = Unpooled.EMPTY_BUFFER;
-    // The same bytes at the same indexes, for reading single bytes quickly.
+    // A view of the same bytes at the same indexes, for fast single-byte reads.
     private ByteBuffer bytes = NOTHING;
-    // What has been taken lies before `next`, what is there ends at `limit`; `windowAt` is the
-    // window's index 0 in the
-    // whole of the (decompressed) records.
+    // Bytes before `next` have been consumed, and the available bytes end at `limit`. `windowAt` is
+    // the position of the window's index 0 within the decompressed records.
     private int next;
     private int limit;
     private long windowAt;
@@ -87,26 +86,26 @@ public final class RecordCursor implements AutoCloseable {
     private int headerValueAt;
     private int headerValueSizeBytes;
 
-    /// @param decompressedBytesMax the most that the records of one batch may decompress to
+    /// @param decompressedBytesMax the maximum decompressed size of the records of one batch
     public RecordCursor(long decompressedBytesMax) {
         this(decompressedBytesMax, Integer.MAX_VALUE);
     }
 
-    /// @param decompressedBytesMax the most that the records of one batch may decompress to
-    /// @param decompressedRecordBytesMax size of the largest record in a compressed batch, without
-    ///   its length field
+    /// @param decompressedBytesMax the maximum decompressed size of the records of one batch
+    /// @param decompressedRecordBytesMax the maximum size of a record in a compressed batch,
+    ///   excluding its length field
     public RecordCursor(long decompressedBytesMax, int decompressedRecordBytesMax) {
         this.decompressedBytesMax = decompressedBytesMax;
         this.decompressedRecordBytesMax = decompressedRecordBytesMax;
     }
 
-    /// Starts on a batch, before its first record. The batch's bytes must stay until the cursor is
-    /// done with them.
+    /// Positions the cursor before the first record of a batch. The batch's bytes must remain valid
+    /// while the cursor uses them.
     ///
     /// @return this
-    /// @throws MalformedBatchException when the magic is not 2 or the compression unknown
-    /// @throws dev.odradek.wire.compress.MalformedCompressionException when the compressed stream
-    ///   begins wrongly
+    /// @throws MalformedBatchException if the magic is not 2 or the compression type is unknown
+    /// @throws dev.odradek.wire.compress.MalformedCompressionException if the start of the
+    ///   compressed stream is malformed
     public RecordCursor open(RecordBatchView batch) {
         return open(batch, decompressedBytesMax, decompressedRecordBytesMax, true);
     }
@@ -115,10 +114,9 @@ public final class RecordCursor implements AutoCloseable {
         return open(batch, rules.decompressedBytesMax(), rules.recordBytesMax(), true);
     }
 
-    /// As [#open(RecordBatchView)], but for looking at numbers only: keys, values and headers are
-    /// checked and skipped without being gathered in memory, so that the window stays small
-    /// whatever the records' size. [#buffer()], [#key()], [#value()] and the headers must not be
-    /// asked for.
+    /// Like [#open(RecordBatchView)], for reading numeric fields only. Keys, values and headers are
+    /// validated and skipped without being buffered, so the window stays small regardless of record
+    /// size. [#buffer()], [#key()], [#value()] and the header accessors must not be called.
     public RecordCursor openSkipping(RecordBatchView batch) {
         return open(batch, decompressedBytesMax, decompressedRecordBytesMax, false);
     }
@@ -132,7 +130,8 @@ public final class RecordCursor implements AutoCloseable {
         close();
         if (batch.magic() != BatchLayout.MAGIC) {
             throw new MalformedBatchException(
-                    batch.at() + BatchLayout.MAGIC_AT, "no cursor over magic " + batch.magic());
+                    batch.at() + BatchLayout.MAGIC_AT,
+                    "the record cursor does not support magic " + batch.magic());
         }
         this.valuesKept = valuesKept;
         this.bytesMax = bytesMax;
@@ -143,7 +142,7 @@ public final class RecordCursor implements AutoCloseable {
         appendTimestamp = batch.maxTimestamp();
         recordCount = batch.recordCount();
         index = 0;
-        // What lies in several pieces is gathered chunk by chunk, as if it were compressed.
+        // A buffer with several components is copied chunk by chunk, as if it were compressed.
         if (batch.isCompressed() || batch.buffer().nioBufferCount() != 1) {
             source =
                     BoundedDecompressor.open(
@@ -170,32 +169,37 @@ public final class RecordCursor implements AutoCloseable {
         return this;
     }
 
-    /// Moves to the next record.
+    /// Advances to the next record.
     ///
-    /// @return false after the last; then it is also certain that no bytes follow it
-    /// @throws MalformedBatchException when the bytes are no record, end too early or go on after
-    ///   the last record; the position counts from the start of the decompressed records
-    /// @throws dev.odradek.wire.compress.MalformedCompressionException when the compressed stream
-    ///   is broken
-    /// @throws dev.odradek.wire.compress.DecompressionLimitException when the batch holds more than
-    ///   the bound
-    /// @throws OversizedRecordException when a compressed record is larger than its bound; the
-    ///   record is not decompressed
+    /// @return false after the last record, having verified that no bytes follow it
+    /// @throws MalformedBatchException if a record is malformed or truncated, or bytes follow the
+    ///   last record; the position counts from the start of the decompressed records
+    /// @throws dev.odradek.wire.compress.MalformedCompressionException if the compressed stream is
+    ///   corrupt
+    /// @throws dev.odradek.wire.compress.DecompressionLimitException if the decompressed batch
+    ///   exceeds its limit
+    /// @throws OversizedRecordException if a compressed record exceeds its limit; the record is not
+    ///   decompressed
     public boolean next() {
         if (index >= recordCount) {
             if (next < limit || fill()) {
-                throw malformed("more bytes than the batch's " + recordCount + " records");
+                throw malformed("trailing bytes after the batch's " + recordCount + " records");
             }
             return false;
         }
         int length = varint();
         if (length < 0) {
-            throw malformed("record of " + length + " bytes");
+            throw malformed("invalid record length " + length);
         }
         sizeBytes = length;
         if (source == null) {
             if (length > limit - next) {
-                throw malformed("record of " + length + " bytes where " + (limit - next) + " are");
+                throw malformed(
+                        "record of "
+                                + length
+                                + " bytes is truncated to "
+                                + (limit - next)
+                                + " bytes");
             }
         } else if (length > recordBytesMax) {
             throw new OversizedRecordException(length, recordBytesMax);
@@ -214,18 +218,18 @@ public final class RecordCursor implements AutoCloseable {
         return true;
     }
 
-    /// Reads a record that lies in the window as a whole, up to the index `endAt`.
+    /// Parses a record that is entirely within the window and ends at index `endAt`.
     private void parseWithin(int endAt) {
         ByteBuffer from = bytes;
         int at = next;
         if (at == endAt) {
-            throw malformed("record of 0 bytes");
+            throw malformed("invalid record length 0");
         }
         attributes = from.get(at++);
         timestampDelta = 0;
         for (int shift = 0, b = -1; b < 0; shift += 7) {
             if (at == endAt || shift == 7 * Varints.LONG_BYTES_MAX) {
-                throw malformed("timestamp beyond its record");
+                throw malformed("timestamp extends beyond its record");
             }
             b = from.get(at++);
             timestampDelta |= (b & 0x7FL) << shift;
@@ -251,7 +255,11 @@ public final class RecordCursor implements AutoCloseable {
         }
         if (at != endAt) {
             throw malformed(
-                    "record of " + sizeBytes + " bytes ends " + (endAt - at) + " bytes off");
+                    "record of "
+                            + sizeBytes
+                            + " bytes differs from the size of its fields by "
+                            + (endAt - at)
+                            + " bytes");
         }
         next = endAt;
     }
@@ -273,23 +281,25 @@ public final class RecordCursor implements AutoCloseable {
         return at;
     }
 
-    /// The size of a key or value, checked, in the upper half; the index of its first byte in the
-    /// lower half.
+    /// Returns the validated size of a key or value in the upper 32 bits, and the index of its
+    /// first byte in the lower 32 bits.
     private long blobAt(ByteBuffer from, int at, int endAt) {
         long packed = varintAt(from, at, endAt);
         if ((int) (packed >> 32) > endAt - (int) packed) {
-            throw malformed("key or value of " + (packed >> 32) + " bytes beyond its record");
+            throw malformed(
+                    "key or value of " + (packed >> 32) + " bytes extends beyond its record");
         }
         return packed;
     }
 
-    /// A varint before `endAt` in the upper half, the index after it in the lower half.
+    /// Reads a varint that ends before `endAt`. Returns its value in the upper 32 bits, and the
+    /// index after it in the lower 32 bits.
     private long varintAt(ByteBuffer from, int at, int endAt) {
         int index = at;
         int value = 0;
         for (int shift = 0; shift < 7 * Varints.INT_BYTES_MAX; shift += 7) {
             if (index >= endAt) {
-                throw malformed("varint beyond its record");
+                throw malformed("varint extends beyond its record");
             }
             int b = from.get(index++);
             value |= (b & 0x7F) << shift;
@@ -300,8 +310,8 @@ public final class RecordCursor implements AutoCloseable {
         throw malformed("varint of more than 5 bytes");
     }
 
-    /// Reads a record of which the window holds only a part, up to `endAt`, counted as
-    /// [#position()] is.
+    /// Parses a record that is only partly in the window and ends at `endAt`, measured like
+    /// [#position()].
     private void parseAcross(long endAt) {
         attributes = nextByte();
         timestampDelta = varlong();
@@ -321,16 +331,16 @@ public final class RecordCursor implements AutoCloseable {
             throw malformed(
                     "record of "
                             + sizeBytes
-                            + " bytes ends "
+                            + " bytes differs from the size of its fields by "
                             + (endAt - position())
-                            + " bytes off");
+                            + " bytes");
         }
     }
 
     private void checkHeaderCount(long available) {
-        // A header has two bytes at least.
+        // A header takes at least two bytes.
         if (headerCount < 0 || headerCount > available / 2) {
-            throw malformed(headerCount + " headers");
+            throw malformed("invalid header count " + headerCount);
         }
     }
 
@@ -349,13 +359,19 @@ public final class RecordCursor implements AutoCloseable {
     private int blobSize(long endAt, String what) {
         int size = varint();
         if (size > endAt - position()) {
-            throw malformed(what + " of " + size + " bytes in a record that ends at " + endAt);
+            throw malformed(
+                    what
+                            + " of "
+                            + size
+                            + " bytes extends beyond the end of its record ("
+                            + endAt
+                            + ")");
         }
         lowestSizeBytes = Math.min(lowestSizeBytes, size);
         return size;
     }
 
-    /// Absolute offset of the current record.
+    /// The absolute offset of the current record.
     public long offset() {
         return baseOffset + offsetDelta;
     }
@@ -364,27 +380,29 @@ public final class RecordCursor implements AutoCloseable {
         return offsetDelta;
     }
 
-    /// Timestamp of the current record in epoch ms: the batch's log append time if it has one.
+    /// The timestamp of the current record in epoch ms, or the batch's log append time if it has
+    /// one.
     public long timestamp() {
         return logAppendTime ? appendTimestamp : baseTimestamp + timestampDelta;
     }
 
-    /// What the record itself says, beside the batch's base timestamp.
+    /// The record's stored timestamp, relative to the batch's base timestamp.
     public long timestampDelta() {
         return timestampDelta;
     }
 
-    /// The record's own attribute byte, which nobody uses: 0.
+    /// The record's attribute byte, which is unused and normally 0.
     public byte attributes() {
         return attributes;
     }
 
-    /// Bytes of the current record after its length field.
+    /// The size of the current record, excluding its length field.
     public int sizeBytes() {
         return sizeBytes;
     }
 
-    /// Where key, value and headers lie; not owned, valid until the next call of [#next()].
+    /// The buffer that holds the key, value and headers; not owned by the caller, and valid until
+    /// the next call to [#next()].
     public ByteBuf buffer() {
         return window;
     }
@@ -417,14 +435,14 @@ public final class RecordCursor implements AutoCloseable {
         return valueSizeBytes >= 0;
     }
 
-    /// The key as a new slice, not retained, valid until the next call of [#next()]; null when the
-    /// record has none.
+    /// Returns the key as a new slice that is not retained and is valid until the next call to
+    /// [#next()], or null if the record has no key.
     public @Nullable ByteBuf key() {
         return keySizeBytes < 0 ? null : window.slice(keyAt, keySizeBytes);
     }
 
-    /// The value as a new slice, not retained, valid until the next call of [#next()]; null when
-    /// the record has none.
+    /// Returns the value as a new slice that is not retained and is valid until the next call to
+    /// [#next()], or null if the record has no value.
     public @Nullable ByteBuf value() {
         return valueSizeBytes < 0 ? null : window.slice(valueAt, valueSizeBytes);
     }
@@ -433,14 +451,14 @@ public final class RecordCursor implements AutoCloseable {
         return headerCount;
     }
 
-    /// Moves to the next header of the current record.
+    /// Advances to the next header of the current record.
     ///
-    /// @return false after the last
+    /// @return false after the last header
     public boolean nextHeader() {
         if (headerIndex == headerCount) {
             return false;
         }
-        // Checked by next() already: the sizes are right.
+        // next() has already validated these sizes.
         int keptNext = next;
         next = nextHeaderAt;
         headerKeySizeBytes = varint();
@@ -479,19 +497,20 @@ public final class RecordCursor implements AutoCloseable {
         return headerValueSizeBytes;
     }
 
-    /// Value of the current header as a new slice, not retained; null when it has none.
+    /// Returns the current header's value as a new slice that is not retained, or null if it has no
+    /// value.
     public @Nullable ByteBuf headerValue() {
         return headerValueSizeBytes < 0 ? null : window.slice(headerValueAt, headerValueSizeBytes);
     }
 
-    /// Whether a null of the current record is written as something else than -1, as no honest
-    /// client does.
+    /// Whether the current record encodes a null with a size other than -1, which no correct client
+    /// does.
     boolean hasOddNulls() {
         return lowestSizeBytes < -1;
     }
 
-    /// Absolute index in [#buffer()] of the key size field: key, value and headers lie in `[bodyAt,
-    /// bodyEndAt)`.
+    /// The absolute index of the key size field in [#buffer()]. Key, value and headers are in
+    /// `[bodyAt, bodyEndAt)`.
     int bodyAt() {
         return bodyAt;
     }
@@ -500,12 +519,12 @@ public final class RecordCursor implements AutoCloseable {
         return recordEndAt;
     }
 
-    /// Bytes of the decompressed records that have been taken.
+    /// The number of decompressed record bytes consumed so far.
     public long position() {
         return windowAt + next;
     }
 
-    /// Lets go of the decompressor, if there is one. The cursor can be opened again.
+    /// Releases the decompressor, if any. The cursor can be opened again.
     @Override
     public void close() {
         if (source != null) {
@@ -525,7 +544,7 @@ public final class RecordCursor implements AutoCloseable {
 
     private byte nextByte() {
         if (next == limit && !fill()) {
-            throw malformed("records end too early");
+            throw malformed("truncated records");
         }
         return bytes.get(next++);
     }
@@ -564,15 +583,15 @@ public final class RecordCursor implements AutoCloseable {
             left -= limit - next;
             next = limit;
             if (!fill()) {
-                throw malformed("records end too early");
+                throw malformed("truncated records");
             }
         }
         next += left;
     }
 
-    /// Replaces a window that has been taken completely by what the stream holds next.
+    /// Refills a fully consumed window from the stream.
     ///
-    /// @return false when there is nothing more
+    /// @return false at the end of the stream
     private boolean fill() {
         if (source == null) {
             return false;
@@ -585,15 +604,16 @@ public final class RecordCursor implements AutoCloseable {
         return count > 0;
     }
 
-    /// Has the next `count` bytes in the window, moving what is there to its front and letting it
-    /// grow no faster than bytes arrive.
+    /// Ensures that the next `count` bytes are in the window. Moves the unread bytes to the front,
+    /// and grows the window no faster than bytes actually arrive.
     private void require(int count) {
         BoundedDecompressor stream = source;
         if (limit - next >= count || stream == null) {
             return;
         }
         if (count > bytesMax - position()) {
-            // Either the length lies or the bound is passed: find out which without gathering.
+            // Either the length is wrong or the limit is exceeded. Skipping finds out which without
+            // buffering.
             skip(count);
         }
         windowAt += next;
@@ -608,7 +628,8 @@ public final class RecordCursor implements AutoCloseable {
             }
             int got = stream.read(chunk, limit, chunk.length - limit);
             if (got < 0) {
-                throw malformed("record of " + count + " bytes where " + limit + " are");
+                throw malformed(
+                        "record of " + count + " bytes is truncated to " + limit + " bytes");
             }
             limit += got;
         }

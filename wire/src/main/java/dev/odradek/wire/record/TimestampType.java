@@ -1,9 +1,9 @@
 package dev.odradek.wire.record;
 
-/// Whose time the records of a topic carry (`message.timestamp.type`).
+/// The source of a topic's record timestamps (`message.timestamp.type`).
 public enum TimestampType {
-    /// The producer's.
+    /// The timestamp that the producer set.
     CREATE_TIME,
-    /// The leader's, when it appended the batch.
+    /// The time at which the leader appended the batch.
     LOG_APPEND_TIME
 }

@@ -4,18 +4,18 @@ import dev.odradek.wire.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/// What [BatchValidator] says about a batch.
+/// The result of validating a batch with [BatchValidator].
 public sealed interface ValidationOutcome {
-    /// The batch may be appended, as soon as it has its base offset and leader epoch.
+    /// The batch may be appended once its base offset and leader epoch are set.
     ///
-    /// @param records exactly the batch, from reader to writer index: the buffer that was
-    ///   validated, or, when `rebuilt`, a new one that the caller owns and releases
-    /// @param rebuilt whether the batch was compressed anew
-    /// @param sizeBytes of the batch in `records`
-    /// @param maxTimestamp greatest timestamp, epoch ms; the log append time where the topic wants
-    ///   that
-    /// @param maxTimestampOffsetDelta the first record with that timestamp, counted from the
-    ///   batch's first; 0 when the records were not looked at
+    /// @param records holds exactly the batch as its readable bytes: the validated buffer, or, if
+    ///   `rebuilt`, a new buffer that the caller owns and must release
+    /// @param rebuilt whether the batch was recompressed
+    /// @param sizeBytes the size of the batch in `records`
+    /// @param maxTimestamp the largest timestamp in epoch ms, or the log append time if the topic
+    ///   uses it
+    /// @param maxTimestampOffsetDelta the offset delta of the first record with that timestamp; 0
+    ///   if the records were not read
     record Accepted(
             ByteBuf records,
             boolean rebuilt,
@@ -25,12 +25,12 @@ public sealed interface ValidationOutcome {
             int maxTimestampOffsetDelta)
             implements ValidationOutcome {}
 
-    /// The batch is not appended.
+    /// The batch is rejected.
     ///
-    /// @param message for the client: what is wrong
-    /// @param recordErrors the records at fault, if it is single ones, in order; a bad batch may
-    ///   have more than are here
-    /// @param fault what is counted of it
+    /// @param message the error message for the client
+    /// @param recordErrors the invalid records in order, if the error concerns individual records;
+    ///   the list may be incomplete
+    /// @param fault the category under which metrics count the rejection
     record Rejected(ErrorCode error, String message, List<RecordError> recordErrors, Fault fault)
             implements ValidationOutcome {
         public Rejected {
@@ -38,19 +38,19 @@ public sealed interface ValidationOutcome {
         }
     }
 
-    /// Faults that are worth a count of their own: they tell of a client or a network that is
-    /// broken.
+    /// The rejection causes that have their own metric, because they indicate a faulty client or
+    /// network.
     enum Fault {
         OTHER,
         WRONG_CRC,
-        /// Offsets, the number of records and the sequence do not go together, or are missing.
+        /// The offsets, record count or sequence number are inconsistent or missing.
         WRONG_OFFSET_OR_SEQUENCE,
-        /// In a compacted topic; the record errors are those records.
+        /// Records for a compacted topic have no key. The record errors identify them.
         RECORDS_WITHOUT_KEY
     }
 
-    /// One record at fault.
+    /// An invalid record.
     ///
-    /// @param batchIndex counted from the first of the batch, 0
+    /// @param batchIndex the zero-based index of the record in its batch
     record RecordError(int batchIndex, String message) {}
 }

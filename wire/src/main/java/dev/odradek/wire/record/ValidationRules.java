@@ -3,23 +3,23 @@ package dev.odradek.wire.record;
 import dev.odradek.wire.compress.Codec;
 import org.jspecify.annotations.Nullable;
 
-/// What a topic asks of the batches that producers send; see [BatchValidator].
+/// The requirements of a topic for produced batches; see [BatchValidator].
 ///
-/// @param batchBytesMax size of the largest batch (`max.message.bytes`)
-/// @param timestampType whose time the records carry
-/// @param timestampBeforeMaxMs how far in the past a record's timestamp may lie
+/// @param batchBytesMax the maximum batch size (`max.message.bytes`)
+/// @param timestampType the source of record timestamps
+/// @param timestampBeforeMaxMs how far a record's timestamp may be in the past
 ///   (`message.timestamp.before.max.ms`)
-/// @param timestampAfterMaxMs how far in the future (`message.timestamp.after.max.ms`)
-/// @param compacted whether a record without a key is refused
-/// @param targetCodec how the batch is to be compressed in the log; null for as the producer did
-/// @param decompressedBytesMax the most that the records of one batch may decompress to
-/// @param recordBytesMax size of the largest record in a compressed batch
+/// @param timestampAfterMaxMs how far it may be in the future (`message.timestamp.after.max.ms`)
+/// @param compacted whether records without a key are rejected
+/// @param targetCodec the codec for the batch in the log; null keeps the producer's
+/// @param decompressedBytesMax the maximum decompressed size of the records of one batch
+/// @param recordBytesMax the maximum size of a record in a compressed batch
 ///   (`max.decompressed.message.bytes`)
-/// @param recordsChecked whether the records are looked at, or only the header and its CRC.
-///   Without, the records' own offsets and timestamps are taken on trust, and so is that they
-///   decompress; they are looked at all the same where the header does not do: in a compacted
-///   topic, where the codec changes, where `recordBytesMax` limits a compressed batch, where the
-///   greatest timestamp is not said
+/// @param recordsChecked whether the records are validated, or only the header and its CRC. If
+///   false, the records' offsets and timestamps are trusted, as is their ability to decompress.
+///   Records are still validated when the header is not enough: in a compacted topic, when the
+///   codec changes, when `recordBytesMax` limits a compressed batch, or when the max timestamp is
+///   missing
 /// @param zstdAllowed false for Produce requests below version 7
 public record ValidationRules(
         int batchBytesMax,
@@ -36,7 +36,7 @@ public record ValidationRules(
     private static final long DECOMPRESSED_BYTES_MIN = 64L * 1024 * 1024;
     private static final int DECOMPRESSED_FACTOR = 16;
 
-    /// The rules of a topic whose settings have their defaults.
+    /// Returns the rules for a topic with default settings.
     public static ValidationRules standard(int batchBytesMax) {
         return new ValidationRules(
                 batchBytesMax,
@@ -51,8 +51,8 @@ public record ValidationRules(
                 true);
     }
 
-    /// How much a batch may decompress to where nothing else is set: 16 times the largest batch, at
-    /// least 64 MiB.
+    /// Returns the default limit on the decompressed size of a batch: 16 times the maximum batch
+    /// size, and at least 64 MiB.
     public static long decompressedBytesMax(int batchBytesMax) {
         return Math.max(DECOMPRESSED_BYTES_MIN, (long) DECOMPRESSED_FACTOR * batchBytesMax);
     }

@@ -1,9 +1,9 @@
-/// Record batches as they lie on the wire and on disk: layout, a view over bytes, a scanner, a
-/// cursor over records, a builder, control records, the validation of what producers send. Batches
-/// of the current format (magic 2) are read and written; the older two (magic 0 and 1) are only
-/// read, where an old data directory holds them. Owns no file.
+/// Record batches as stored on the wire and on disk: the layout, a view over bytes, a scanner, a
+/// record cursor, a builder, control records, and the validation of produced batches. The current
+/// format (magic 2) is read and written. The two older formats (magic 0 and 1) are only read, for
+/// old data directories. This package owns no files.
 ///
-/// Threads: views, cursors, scanners and builders belong to whoever made them; the rest is
+/// Threads: views, cursors, scanners and builders belong to their creator; everything else is
 /// immutable.
 @NullMarked
 package dev.odradek.wire.record;

@@ -18,7 +18,7 @@ record ApiPair(Schema request, Schema response) {
         }
     }
 
-    /// All pairs, by API key.
+    /// Returns all pairs, sorted by API key.
     static List<ApiPair> pairs(List<Schema> schemas) {
         Map<String, Schema> responses =
                 schemas.stream()
@@ -39,12 +39,12 @@ record ApiPair(Schema request, Schema response) {
         return response;
     }
 
-    /// Such as `LIST_OFFSETS`.
+    /// The constant name, such as `LIST_OFFSETS`.
     String constant() {
         return request.apiName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
     }
 
-    /// Such as `listOffsets`.
+    /// The method name, such as `listOffsets`.
     String method() {
         String name = request.apiName();
         return Character.toLowerCase(name.charAt(0)) + name.substring(1);

@@ -32,11 +32,11 @@ final class ApisSource {
         }
         out.line("");
         out.line("private Apis() {}").line("");
-        out.line("/// All of them, by rising key.");
+        out.line("/// Returns all APIs in ascending key order.");
         out.open("public static List<Api<?, ?>> all()");
         out.line("return ALL;");
         out.close().line("");
-        out.line("/// The API with this key.");
+        out.line("/// Returns the API with this key.");
         out.open("public static Api<?, ?> of(ApiKey key)");
         out.open("return switch (key)");
         for (ApiPair api : apis) {

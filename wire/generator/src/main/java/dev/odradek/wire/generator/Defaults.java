@@ -4,7 +4,7 @@ import dev.odradek.wire.generator.FieldType.ListOf;
 import dev.odradek.wire.generator.FieldType.Primitive;
 import dev.odradek.wire.generator.FieldType.StructOf;
 
-/// What a field holds when nobody has set it.
+/// The default values of fields.
 final class Defaults {
 
     private Defaults() {}
@@ -49,7 +49,7 @@ final class Defaults {
         };
     }
 
-    /// A Java condition that holds if the field is not at its default.
+    /// Returns a Java condition that is true if the field differs from its default.
     static String differs(Field field) {
         String value = "this." + field.name();
         String initial = java(field);
@@ -77,13 +77,16 @@ final class Defaults {
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException(field.name() + " defaults to " + text);
+            default ->
+                    throw new IllegalArgumentException(
+                            field.name() + " has the invalid default " + text);
         };
     }
 
     private static void refuse(Field field, boolean none) {
         if (!none) {
-            throw new IllegalArgumentException(field.name() + " defaults to " + field.initial());
+            throw new IllegalArgumentException(
+                    field.name() + " has the unsupported default " + field.initial());
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Writes the method that looks for an error code in a response, at any depth.
+/// Writes the method that searches a response for an error code at any depth.
 final class ErrorCodesSource {
 
     private final Schema schema;
@@ -34,7 +34,7 @@ final class ErrorCodesSource {
         if (conditions.isEmpty()) {
             return;
         }
-        out.line("").line(isRoot ? "@Override" : "/// As [Message#hasErrorCode].");
+        out.line("").line(isRoot ? "@Override" : "/// See [Message#hasErrorCode].");
         out.open("public boolean hasErrorCode(short code)");
         out.line("return " + String.join("\n                || ", conditions) + ";");
         out.close();

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Writes, for every API, the method that answers a request with an error: every `errorCode` is
-/// set, and lists whose elements have one are filled with an element for each of the request's.
+/// Writes, for every API, the method that builds an error response to a request: every `errorCode`
+/// is set, and each list whose elements have an error code gets one element per requested item.
 final class ErrorRepliesSource {
 
     private static final Overlay.Mirror PLAIN = new Overlay.Mirror(List.of(), Map.of(), Map.of());
@@ -34,7 +34,9 @@ final class ErrorRepliesSource {
         out.line("package " + javaPackage + ";").line("");
         out.line("import dev.odradek.wire.ErrorCode;");
         out.line("import dev.odradek.wire.codec.BufferedRecords;").line("");
-        out.line("/// For each API, the response that tells of one error for all that was asked.");
+        out.line(
+                "/// Builds, for each API, the response that reports one error for the whole"
+                        + " request.");
         out.open("final class ErrorReplies").line("");
         out.line("private ErrorReplies() {}");
         for (ApiPair api : apis) {
@@ -59,10 +61,11 @@ final class ErrorRepliesSource {
         out.close();
     }
 
-    /// Where values come from: a struct of the request, and the variable that holds one.
+    /// The source of values: a struct of the request, and the variable that holds it.
     private record Source(Struct struct, String variable) {}
 
-    /// Where values go: a struct of the response, the variable that holds one, and its path.
+    /// The destination of values: a struct of the response, the variable that holds it, and its
+    /// path.
     private record Target(Struct struct, String variable, String path) {}
 
     private void setAll(String path, Struct struct, String variable) {
@@ -77,7 +80,7 @@ final class ErrorRepliesSource {
         }
     }
 
-    /// Sets a field, unless the version cannot carry it or another condition does not hold.
+    /// Writes code that sets a field if the version can carry it and `condition` holds.
     private void set(Struct struct, Field field, String variable, String value, String condition) {
         String guard = condition;
         if (!field.ignorable() && !field.versions().covers(struct.versions())) {
@@ -142,7 +145,7 @@ final class ErrorRepliesSource {
                 .findFirst();
     }
 
-    /// Writes the loops over `from`, down to the one that makes elements.
+    /// Writes the nested loops over `from`; the innermost loop creates the response elements.
     private void loops(String from, Source source, Target target, Field field, Struct element) {
         int dot = from.indexOf('.');
         String here = dot < 0 ? from : from.substring(0, dot);
@@ -154,7 +157,7 @@ final class ErrorRepliesSource {
                         .findFirst()
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
-                                        source.struct().name() + " has no " + listName));
+                                        source.struct().name() + " has no field " + listName));
         String call = source.variable() + "." + listName + "()";
         if (list.isNullable()) {
             out.open("if (" + call + " != null)");

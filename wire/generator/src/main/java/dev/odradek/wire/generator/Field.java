@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A field of a struct.
 ///
-/// @param name Java name
-/// @param type its type
-/// @param versions those that carry it, all within the struct's
-/// @param nullable those of `versions` in which it may be null
-/// @param tag its tag, -1 for a field that is not tagged
-/// @param ignorable whether it is dropped silently at a version that cannot carry it
-/// @param neverCompact whether its length is fixed-size in flexible versions too
-/// @param initial the schema's default as text, null for the type's own
+/// @param name the Java name
+/// @param type the field type
+/// @param versions the versions that carry the field, all within the struct's versions
+/// @param nullable the subset of `versions` in which it may be null
+/// @param tag the tag, or -1 if the field is not tagged
+/// @param ignorable whether the field is silently dropped in a version that cannot carry it
+/// @param neverCompact whether its length is fixed-size even in flexible versions
+/// @param initial the schema's default as text, or null for the type's default
 record Field(
         String name,
         FieldType type,
@@ -30,7 +30,7 @@ record Field(
         return !nullable.isEmpty();
     }
 
-    /// Whether it holds one of Kafka's error codes.
+    /// Whether the field holds a Kafka error code.
     boolean isErrorCode() {
         return name.equals("errorCode") && type == FieldType.Primitive.INT16;
     }
@@ -39,7 +39,7 @@ record Field(
         return initial != null && initial.equals("null");
     }
 
-    /// The Java type with its mark for null.
+    /// The Java type, with its nullness annotation.
     String javaType() {
         if (!isNullable()) {
             return type.java();

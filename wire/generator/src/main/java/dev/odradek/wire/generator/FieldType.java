@@ -3,8 +3,8 @@ package dev.odradek.wire.generator;
 /// The type of a field.
 sealed interface FieldType {
 
-    /// A type of fixed or prefixed length. The suffix is what the reader's and writer's methods for
-    /// it end in; `objectBytes` estimates its share of the object that holds it.
+    /// A fixed-size or length-prefixed type. `suffix` is the ending of its reader and writer
+    /// methods, and `objectBytes` estimates its share of the object that holds it.
     enum Primitive implements FieldType {
         BOOL("boolean", "Boolean", "Boolean", 1, 1),
         INT8("byte", "Byte", "Byte", 1, 1),
@@ -23,7 +23,7 @@ sealed interface FieldType {
         final String boxed;
         final String suffix;
 
-        /// Bytes on the wire; 0 where a length comes first.
+        /// The size on the wire; 0 for a length-prefixed type.
         final int wireBytes;
 
         final int objectBytes;
@@ -47,7 +47,7 @@ sealed interface FieldType {
     /// A struct of the same message.
     record StructOf(String name) implements FieldType {}
 
-    /// Reads `int32`, `[]int32`, `TopicData` or `[]TopicData`.
+    /// Parses a type such as `int32`, `[]int32`, `TopicData` or `[]TopicData`.
     static FieldType parse(String text) {
         if (text.startsWith("[]")) {
             return new ListOf(parse(text.substring(2)));
@@ -58,7 +58,7 @@ sealed interface FieldType {
         return Primitive.valueOf(text.toUpperCase(java.util.Locale.ROOT));
     }
 
-    /// The Java type, without a mark for null.
+    /// The Java type, without a nullness annotation.
     default String java() {
         return switch (this) {
             case Primitive primitive -> primitive.java;

@@ -1,6 +1,6 @@
 package dev.odradek.wire.generator;
 
-/// In which of its versions a struct is flexible.
+/// Whether a struct is flexible in all, some or none of its versions.
 enum Flexibility {
     ALWAYS,
     SOMETIMES,
@@ -13,7 +13,7 @@ enum Flexibility {
         return schema.flexible().covers(struct.versions()) ? ALWAYS : SOMETIMES;
     }
 
-    /// The Java expression that the codec's `flexible` parameters get for a field.
+    /// Returns the Java expression to pass as the codec's `flexible` argument for a field.
     String expression(Field field) {
         if (field.neverCompact()) {
             return "false";
@@ -25,7 +25,7 @@ enum Flexibility {
         };
     }
 
-    /// Declares the variable that [#expression] may name.
+    /// Declares the variable that [#expression] may refer to.
     void declare(JavaText out, Schema schema, Struct struct) {
         if (this == SOMETIMES) {
             out.line(

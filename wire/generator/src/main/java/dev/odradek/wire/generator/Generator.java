@@ -24,12 +24,12 @@ public final class Generator {
         this.output = output;
     }
 
-    /// @param args the folder with one folder of definitions per jar, the folder to write to, and
-    ///   Kafka's release
+    /// @param args the folder that contains one folder of definitions per jar, the output folder,
+    ///   and the Kafka release
     public static void main(String[] args) throws IOException {
         if (args.length != 3) {
             throw new IllegalArgumentException(
-                    "wanted: folder of schemas, output folder, Kafka release");
+                    "Expected arguments: schema folder, output folder, Kafka release");
         }
         List<Schema> schemas = readAll(Path.of(args[0]));
         OutputFolder output = new OutputFolder(Path.of(args[1]));
@@ -52,7 +52,7 @@ public final class Generator {
             }
         }
         if (schemas.isEmpty()) {
-            throw new IOException("no message definitions in " + folder);
+            throw new IOException("No message definitions found in " + folder);
         }
         return schemas;
     }
@@ -82,11 +82,11 @@ public final class Generator {
         writePackage(
                 METADATA,
                 "Records of the metadata log and its snapshots, the control records of any log,"
-                        + " and what KRaft and tiered storage keep in files.");
+                        + " and the file contents of KRaft and tiered storage.");
         writePackage(
                 COORDINATOR,
-                "Keys and values of the records that coordinators keep in internal topics, and what"
-                        + " consumers put into theirs.");
+                "Keys and values of the records that coordinators store in internal topics, and"
+                        + " the consumer protocol's embedded messages.");
     }
 
     private void writeRegistries(List<Schema> schemas) throws IOException {
@@ -134,7 +134,7 @@ public final class Generator {
             }
             default ->
                     throw new IllegalArgumentException(
-                            schema.name() + " is of the unknown kind " + schema.kind());
+                            schema.name() + " has the unknown kind " + schema.kind());
         };
     }
 

@@ -1,12 +1,12 @@
 package dev.odradek.wire.generator;
 
-/// Lines of Java, indented by four spaces per open brace.
+/// Builds lines of Java source, indented by four spaces per open brace.
 final class JavaText {
 
     private final StringBuilder text = new StringBuilder();
     private int depth;
 
-    /// Adds a line; an empty one stays empty.
+    /// Adds a line; an empty line is not indented.
     JavaText line(String line) {
         if (!line.isEmpty()) {
             text.repeat("    ", depth).append(line);
@@ -15,7 +15,7 @@ final class JavaText {
         return this;
     }
 
-    /// Adds a line that continues the one before it.
+    /// Adds a continuation of the previous line.
     JavaText continued(String line) {
         text.repeat("    ", depth + 2).append(line).append('\n');
         return this;
@@ -41,13 +41,13 @@ final class JavaText {
         return closeWith("}");
     }
 
-    /// Adds a closing brace with what follows it, such as `};`.
+    /// Adds a closing brace with a suffix, such as `};`.
     JavaText closeWith(String brace) {
         depth--;
         return line(brace);
     }
 
-    /// Whether the name appears, as a word of its own.
+    /// Whether the text contains the name as a whole word.
     boolean mentions(String name) {
         return java.util.regex.Pattern.compile("\\b" + name + "\\b").matcher(text).find();
     }

@@ -6,11 +6,11 @@ import dev.odradek.wire.generator.FieldType.StructOf;
 import java.util.List;
 import java.util.Set;
 
-/// Writes the classes that show requests and responses as JSON, as Kafka's request log has them:
-/// fields in the schema's order, those that the version carries, tagged ones unless they are at
-/// their default. They are apart from the messages, since most nodes never load them.
+/// Writes the classes that format requests and responses as JSON, as in Kafka's request log: the
+/// fields that the version carries, in schema order, omitting tagged fields that have their
+/// default. The classes are separate from the messages because most nodes never load them.
 final class JsonSource {
-    /// Kafka shows these.
+    /// The fields whose values are hidden, although Kafka logs them.
     private static final Set<String> SECRETS =
             Set.of("hmac", "salt", "saltedPassword", "authBytes", "requestPrincipal");
 
@@ -24,7 +24,7 @@ final class JsonSource {
         return schema.name() + "Json";
     }
 
-    /// The class for one message.
+    /// Returns the source of the class for one message.
     static String of(Schema schema, String javaPackage, String messages, String kafkaRelease) {
         JavaText out = new JavaText();
         out.line(
@@ -39,7 +39,7 @@ final class JsonSource {
         return out.toString();
     }
 
-    /// The class that finds that of a message.
+    /// Returns the source of the class that dispatches to the class for each message.
     static String registry(
             List<ApiPair> apis, String javaPackage, String messages, String kafkaRelease) {
         JavaText out = new JavaText();
@@ -54,7 +54,7 @@ final class JsonSource {
             out.line("import %s.%s;".formatted(messages, api.response().name()));
         }
         out.line("");
-        out.line("/// Shows requests and responses as JSON.");
+        out.line("/// Formats requests and responses as JSON.");
         out.open("public final class MessageJson").line("");
         out.line("private MessageJson() {}").line("");
         registry(out, "request", apis.stream().map(ApiPair::request).toList());
@@ -75,7 +75,9 @@ final class JsonSource {
                     "case %d -> %s.write((%s) message, version, out);"
                             .formatted(schema.apiKey(), className(schema), schema.name()));
         }
-        out.line("default -> throw new IllegalArgumentException(\"no API \" + message.apiKey());");
+        out.line(
+                "default -> throw new IllegalArgumentException(\"Unknown API key \" +"
+                        + " message.apiKey());");
         out.close();
         out.close();
     }
@@ -110,7 +112,7 @@ final class JsonSource {
         out.close();
     }
 
-    /// As [Defaults#differs], from outside of the struct.
+    /// Like [Defaults#differs], for code outside the struct.
     private String differs(Field field) {
         String value = "from." + field.name() + "()";
         if (field.type() instanceof StructOf(String name) && !field.startsNull()) {

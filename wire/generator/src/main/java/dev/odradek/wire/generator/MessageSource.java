@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Writes the class of one message, with its structs inside.
+/// Writes the class of one message, with its structs as nested classes.
 final class MessageSource {
 
     private static final Map<String, String> IMPORTS =
@@ -36,9 +36,9 @@ final class MessageSource {
         this.schema = schema;
     }
 
-    /// The whole file.
+    /// Returns the source of the whole file.
     ///
-    /// @param kafkaRelease such as `4.3.1`
+    /// @param kafkaRelease the Kafka release, such as `4.3.1`
     static String of(Schema schema, String javaPackage, String kafkaRelease) {
         JavaText body = new JavaText();
         new MessageSource(schema).message(body);
@@ -121,7 +121,7 @@ final class MessageSource {
                         field.type().equals(new StructOf(struct.name())) && !field.startsNull());
     }
 
-    /// Whether writing has to know if the field is at its default.
+    /// Whether the writer must check if the field has its default value.
     private static boolean needsDefaultCheck(Struct struct, Field field) {
         return field.isTagged()
                 || (!field.ignorable() && !field.versions().covers(struct.versions()));
@@ -148,7 +148,8 @@ final class MessageSource {
         new ObjectMethodsSource(struct).write(out);
     }
 
-    /// Lists and structs are made in the constructors: one that reads need not make them twice.
+    /// Lists and structs are created in the constructors, so that the reading constructor does not
+    /// create them twice.
     private static String initialiser(Field field) {
         if (field.isNullable() && field.startsNull()) {
             return "";
@@ -172,7 +173,7 @@ final class MessageSource {
 
     private void constructors(JavaText out, Struct struct) {
         out.line("");
-        out.line("/// All fields at their defaults.");
+        out.line("/// Creates an instance with all fields at their defaults.");
         out.open("public " + struct.name() + "()");
         for (Field field : struct.fields()) {
             if (!(field.type() instanceof Primitive) && !field.startsNull()) {
@@ -184,7 +185,7 @@ final class MessageSource {
         new StructReaderSource(schema, struct).write(out);
         if (isRoot(struct)) {
             out.line("");
-            out.line("/// Reads the message as it is at `version`.");
+            out.line("/// Reads the message in the given version.");
             out.open(
                     "public static %s read(MessageReader reader, short version)"
                             .formatted(schema.name()));
@@ -201,7 +202,7 @@ final class MessageSource {
     private static void accessors(JavaText out, Struct struct, Field field) {
         out.line("");
         if (!field.versions().covers(struct.versions())) {
-            out.line("/// In " + field.versions().inWords() + ".");
+            out.line("/// Present in " + field.versions().inWords() + ".");
         }
         out.open("public " + field.javaType() + " " + field.name() + "()");
         out.line("return this." + field.name() + ";");
@@ -222,7 +223,7 @@ final class MessageSource {
         out.line("return this.unknownTaggedFields;");
         out.close();
         out.line("");
-        out.line("/// @param value in rising order of tag");
+        out.line("/// @param value the fields in ascending tag order");
         out.open(
                 "public %s unknownTaggedFields(List<RawTaggedField> value)"
                         .formatted(struct.name()));

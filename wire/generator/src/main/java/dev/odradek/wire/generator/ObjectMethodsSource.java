@@ -3,8 +3,8 @@ package dev.odradek.wire.generator;
 import dev.odradek.wire.generator.FieldType.Primitive;
 import java.util.List;
 
-/// Writes `equals`, `hashCode` and `toString` of a struct. Bytes appear in the text by their length
-/// only: they may be secret.
+/// Writes `equals`, `hashCode` and `toString` for a struct. `toString` shows only the length of
+/// byte arrays, because they may be secret.
 final class ObjectMethodsSource {
 
     private final Struct struct;

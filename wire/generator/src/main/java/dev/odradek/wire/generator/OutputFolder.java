@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The folder of generated sources. A file whose text did not change keeps its time stamp, so that
-/// the compiler has nothing to do; a file that nobody wrote in this run is deleted at the end.
+/// The folder of generated sources. An unchanged file keeps its timestamp, so that it is not
+/// recompiled. Files that were not written in this run are deleted at the end.
 final class OutputFolder {
 
     private final Path folder;
@@ -21,12 +21,12 @@ final class OutputFolder {
 
     /// Writes a source file.
     ///
-    /// @param javaPackage such as `dev.odradek.wire.message`
-    /// @param name of the file, without `.java`
+    /// @param javaPackage the package, such as `dev.odradek.wire.message`
+    /// @param name the file name without `.java`
     void write(String javaPackage, String name, String text) throws IOException {
         Path file = folder.resolve(javaPackage.replace('.', '/')).resolve(name + ".java");
         if (!written.add(file)) {
-            throw new IllegalArgumentException("two schemas ask for " + file);
+            throw new IllegalArgumentException("Two schemas generate " + file);
         }
         if (Files.exists(file) && Files.readString(file).equals(text)) {
             return;
@@ -35,7 +35,7 @@ final class OutputFolder {
         Files.writeString(file, text);
     }
 
-    /// Deletes what is left of earlier runs.
+    /// Deletes the files left over from earlier runs.
     void deleteOthers() throws IOException {
         List<Path> stale;
         try (Stream<Path> files = Files.walk(folder)) {

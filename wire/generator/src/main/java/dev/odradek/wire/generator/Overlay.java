@@ -9,19 +9,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What the schemas do not say, from `overlay.json`: per list in a response, which list of the
-/// request an error reply mirrors.
+/// Information that the schemas lack, from `overlay.json`: for each list in a response, the request
+/// list that an error response mirrors.
 ///
-/// @param mirrors by response and path, such as `ProduceResponse.responses.partitionResponses`
+/// @param mirrors the rules by response and path, such as
+///   `ProduceResponse.responses.partitionResponses`
 record Overlay(Map<String, Mirror> mirrors) {
 
-    /// How an error reply fills one list.
+    /// The rule by which an error response fills one list.
     ///
-    /// @param from lists of the request, beside the fields that the enclosing list mirrors: `a.b`
-    ///   goes through every `a` to its `b`; `names:topic` puts elements that are no structs into
+    /// @param from the request lists, relative to the element that the enclosing list mirrors:
+    ///   `a.b` iterates over the `b` of every `a`, and `names:topic` puts non-struct elements into
     ///   the field `topic`
-    /// @param rename response field to request field, where they are named differently
-    /// @param set response field to Java literal
+    /// @param rename maps a response field to a request field with a different name
+    /// @param set maps a response field to a Java literal
     record Mirror(List<String> from, Map<String, String> rename, Map<String, String> set) {}
 
     static final Overlay NONE = new Overlay(Map.of());
@@ -31,7 +32,7 @@ record Overlay(Map<String, Mirror> mirrors) {
     static Overlay load() throws IOException {
         try (InputStream in = Overlay.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
-                throw new IOException("no resource " + RESOURCE);
+                throw new IOException("Missing resource " + RESOURCE);
             }
             JsonNode tree =
                     JsonMapper.builder()

@@ -2,7 +2,7 @@ package dev.odradek.wire.generator;
 
 import java.util.List;
 
-/// Writes the classes that find a record by its type.
+/// Writes the classes that look up a record by its type.
 final class RegistrySource {
 
     private final String kafkaRelease;
@@ -11,16 +11,18 @@ final class RegistrySource {
         this.kafkaRelease = kafkaRelease;
     }
 
-    /// The class for records that are values with a type.
+    /// Returns the source of the registry for metadata records, which are values with a type.
     String metadata(String javaPackage, List<Schema> records) {
         JavaText out = head(javaPackage, false);
-        out.line("/// Every record of the metadata log, by its type.");
+        out.line("/// Reads the records of the metadata log by type.");
         out.open("public final class MetadataRecords").line("");
         out.line("private MetadataRecords() {}").line("");
         out.line("/// Reads a record.");
         out.line("///");
-        out.line("/// @throws MalformedMessageException if there is no such type");
-        out.line("/// @throws UnsupportedVersionException if the type has no such version");
+        out.line("/// @throws MalformedMessageException if the type is unknown");
+        out.line(
+                "/// @throws UnsupportedVersionException if the type does not support the"
+                        + " version");
         out.open("public static Message read(MessageReader reader, short apiKey, short version)");
         readSwitch(out, "apiKey", records, "reader, version", "metadata record");
         out.close().line("");
@@ -32,13 +34,14 @@ final class RegistrySource {
         return out.toString();
     }
 
-    /// The class for records whose key says what the value is.
+    /// Returns the source of a registry for coordinator records, whose key determines the value
+    /// type.
     String coordinator(String javaPackage, String name, List<Schema> keys, List<Schema> values) {
         JavaText out = head(javaPackage, true);
-        out.line("/// Keys and values by the type that leads a record's key.");
+        out.line("/// Reads keys and values by the type at the start of a record's key.");
         out.open("public final class " + name).line("");
         out.line("private " + name + "() {}").line("");
-        out.line("/// Reads what follows the type in a key.");
+        out.line("/// Reads the part of a key that follows the type.");
         out.line("///");
         out.line("/// @return null if the type is not known");
         out.open("public static @Nullable Message readKey(MessageReader reader, short type)");
@@ -51,14 +54,14 @@ final class RegistrySource {
         out.line("default -> null;");
         out.closeWith("};");
         out.close().line("");
-        out.line("/// Reads what follows the version in a value.");
+        out.line("/// Reads the part of a value that follows the version.");
         out.line("///");
-        out.line("/// @param type that of the key; a type that has no value is malformed");
+        out.line("/// @param type the type of the key; a type without a value is malformed");
         out.open(
                 "public static Message readValue(MessageReader reader, short type, short version)");
         readSwitch(out, "type", values, "reader, version", "value");
         out.close().line("");
-        out.line("/// The type that leads the key, of a key or a value.");
+        out.line("/// Returns the record type of a key or a value.");
         out.open("public static short typeOf(Message keyOrValue)");
         out.line("return keyOrValue.apiKey();");
         out.close();
@@ -92,8 +95,7 @@ final class RegistrySource {
         out.line("default ->");
         out.continued("throw new MalformedMessageException(");
         out.continued(
-                "        reader.position(), \"no %s has the type \" + %s);"
-                        .formatted(what, subject));
+                "        reader.position(), \"unknown %s type \" + %s);".formatted(what, subject));
         out.closeWith("};");
     }
 }

@@ -5,16 +5,16 @@ import java.util.Map;
 
 /// A message definition.
 ///
-/// @param name name of the message
-/// @param artifact the jar that it came in, such as `kafka-clients`
+/// @param name the message name
+/// @param artifact the jar that contains the definition, such as `kafka-clients`
 /// @param kind `request`, `response`, `header`, `data`, `metadata`, `coordinator-key` or
 ///   `coordinator-value`
-/// @param apiKey its number, -1 for none
-/// @param listeners who serves it, as the schema spells it
-/// @param latestVersionUnstable whether the highest version is not final
-/// @param versions all that can be read and written
-/// @param flexible those of them with compact lengths and tagged fields
-/// @param structs all structs by name, the message itself first
+/// @param apiKey the API key or record type, or -1 for none
+/// @param listeners the node types that serve it, as spelled in the schema
+/// @param latestVersionUnstable whether the highest version is unstable
+/// @param versions all versions that can be read and written
+/// @param flexible the versions with compact lengths and tagged fields
+/// @param structs all structs by name, starting with the message itself
 record Schema(
         String name,
         String artifact,
@@ -43,7 +43,7 @@ record Schema(
         return name.replaceAll("(Request|Response)$", "");
     }
 
-    /// Fewest bytes on the wire of a value of `type`, over all versions in `among`.
+    /// Returns the minimum wire size of a value of `type` across the versions in `among`.
     int wireBytesMin(FieldType type, Versions among) {
         int least = Integer.MAX_VALUE;
         for (int version = among.lowest(); version <= among.highest(); version++) {
@@ -73,8 +73,8 @@ record Schema(
         };
     }
 
-    /// Estimated bytes of the object that a struct becomes, with the structs and empty lists that
-    /// it starts with, without what its fields are charged for when they are read.
+    /// Estimates the object size of a struct, including its initial nested structs and empty lists,
+    /// and excluding what its fields are charged when they are read.
     int objectBytes(Struct struct) {
         int fields = 4;
         int started = 0;

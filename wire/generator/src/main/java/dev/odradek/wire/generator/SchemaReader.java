@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads message definitions: JSON with `//` comments, the format that Kafka's file
-/// `clients/src/main/resources/common/message/README.md` describes. Keys that are not known here
-/// are an error: what is ignored on purpose is on a list.
+/// Reads message definitions: JSON with `//` comments, in the format described in Kafka's
+/// `clients/src/main/resources/common/message/README.md`. An unknown key is an error; keys that are
+/// deliberately ignored are listed.
 final class SchemaReader {
 
     private static final Set<String> SCHEMA_KEYS =
@@ -30,7 +30,8 @@ final class SchemaReader {
                     "fields",
                     "commonStructs");
 
-    /// `about`, `entityType`, `mapKey` and `zeroCopy` do not change the bytes.
+    /// `about`, `entityType`, `mapKey` and `zeroCopy` are ignored because they do not affect the
+    /// wire format.
     private static final Set<String> FIELD_KEYS =
             Set.of(
                     "name",
@@ -48,7 +49,7 @@ final class SchemaReader {
                     "mapKey",
                     "zeroCopy");
 
-    /// Accessors of these names would hide those that every message has.
+    /// Accessors with these names would clash with the methods that every message has.
     private static final Set<String> TAKEN_NAMES =
             Set.of("apiKey", "lowestVersion", "highestVersion", "unknownTaggedFields");
 
@@ -57,8 +58,8 @@ final class SchemaReader {
 
     /// Reads one definition.
     ///
-    /// @param artifact the jar that it came in
-    /// @return null for a message that has no version any more
+    /// @param artifact the jar that contains the definition
+    /// @return null for a message that no longer has any valid version
     @Nullable Schema read(Path file, String artifact) throws IOException {
         return parse(Files.readString(file), artifact);
     }
@@ -91,7 +92,8 @@ final class SchemaReader {
                         structs);
         for (Field field : schema.root().fields()) {
             if (TAKEN_NAMES.contains(field.name())) {
-                throw new IllegalArgumentException(name + " has a field named " + field.name());
+                throw new IllegalArgumentException(
+                        name + " has a field with the reserved name " + field.name());
             }
         }
         return schema;
@@ -100,7 +102,7 @@ final class SchemaReader {
     private static String required(JsonNode node, String key) {
         JsonNode value = node.get(key);
         if (value == null) {
-            throw new IllegalArgumentException("no " + key + " in " + node);
+            throw new IllegalArgumentException("Missing key " + key + " in " + node);
         }
         return value.asText();
     }

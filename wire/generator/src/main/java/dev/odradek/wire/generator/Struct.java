@@ -2,11 +2,11 @@ package dev.odradek.wire.generator;
 
 import java.util.List;
 
-/// A struct: the message itself, or one of those inside it.
+/// A struct: the message itself, or a struct nested in it.
 ///
-/// @param name Java name of its class
-/// @param versions those of the message that can hold it
-/// @param fields in order of the wire; tagged ones among them
+/// @param name the name of its Java class
+/// @param versions the message versions that can contain it
+/// @param fields the fields in wire order, including tagged ones
 record Struct(String name, Versions versions, List<Field> fields) {
 
     List<Field> taggedFields() {

@@ -5,7 +5,7 @@ import dev.odradek.wire.generator.FieldType.Primitive;
 import dev.odradek.wire.generator.FieldType.StructOf;
 import java.util.List;
 
-/// Writes the constructor of a struct that reads it.
+/// Writes the constructor that reads a struct.
 final class StructReaderSource {
 
     private final Schema schema;
@@ -41,7 +41,7 @@ final class StructReaderSource {
         out.close();
     }
 
-    /// Writes the fields in order; neighbours of the same versions share a condition.
+    /// Writes the fields in order. Adjacent fields with the same versions share a condition.
     private void plainFields(JavaText out, List<Field> fields) {
         for (int from = 0; from < fields.size(); ) {
             Versions versions = fields.get(from).versions();
@@ -70,7 +70,7 @@ final class StructReaderSource {
         }
     }
 
-    /// Whether the default is an object made by a constructor.
+    /// Whether the default is an object that a constructor creates.
     private static boolean isMade(Field field) {
         return !(field.type() instanceof Primitive) && !field.startsNull();
     }

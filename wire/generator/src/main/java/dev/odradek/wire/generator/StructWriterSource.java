@@ -6,9 +6,9 @@ import dev.odradek.wire.generator.FieldType.StructOf;
 import java.util.List;
 import java.util.Set;
 
-/// Writes the method of a struct that writes it.
+/// Writes the method that serializes a struct.
 final class StructWriterSource {
-    /// Those that Kafka leaves out when it counts the errors of a response.
+    /// The error codes that Kafka omits when it counts the errors of a response.
     private static final Set<String> UNCOUNTED_ERROR_CODES =
             Set.of(
                     "MetadataResponse.errorCode",
@@ -229,12 +229,12 @@ final class StructWriterSource {
         return condition + " && " + operand(differs);
     }
 
-    /// Put in parentheses where it has to be.
+    /// Wraps a condition in parentheses if precedence requires it.
     private static String operand(String condition) {
         return condition.contains("||") ? "(" + condition + ")" : condition;
     }
 
-    /// Whether, at some version, a tag below a known one is not known.
+    /// Whether, in some version, an unknown tag can come before a known one.
     private static boolean isInterleaved(List<Field> tagged, Versions among) {
         for (int version = among.lowest(); version <= among.highest(); version++) {
             int expected = 0;

@@ -1,13 +1,13 @@
 package dev.odradek.wire.generator;
 
-/// A range of versions, both ends included; empty when `lowest` is above `highest`.
+/// An inclusive range of versions; empty if `lowest` is greater than `highest`.
 record Versions(int lowest, int highest) {
 
     static final Versions NONE = new Versions(0, -1);
 
     private static final int OPEN_END = Short.MAX_VALUE;
 
-    /// Reads `3`, `3-7`, `3+` or `none`.
+    /// Parses a range such as `3`, `3-7`, `3+` or `none`.
     static Versions parse(String text) {
         String range = text.strip();
         if (range.equals("none")) {
@@ -44,8 +44,8 @@ record Versions(int lowest, int highest) {
         return both.isEmpty() ? NONE : both;
     }
 
-    /// The Java condition that a `version` out of `all` is in this range. Neither `true` nor
-    /// `false`: the caller has looked at [#covers] and [#isEmpty] before.
+    /// Returns the Java condition that a `version` from `all` is in this range. It is never a
+    /// constant, because the caller has already checked [#covers] and [#isEmpty].
     String condition(Versions all) {
         if (lowest == highest) {
             return "version == " + lowest;
@@ -59,7 +59,7 @@ record Versions(int lowest, int highest) {
         return "version >= " + lowest + " && version <= " + highest;
     }
 
-    /// The Java condition that a `version` out of `all` is not in this range.
+    /// Returns the Java condition that a `version` from `all` is not in this range.
     String exclusion(Versions all) {
         if (lowest == highest) {
             return "version != " + lowest;

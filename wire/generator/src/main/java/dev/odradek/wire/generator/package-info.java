@@ -1,7 +1,7 @@
-/// Turns Kafka's message definitions into Java; runs in the build of `wire` and nowhere else.
-/// [Generator] is the way in: [SchemaReader] reads, the `*Source` classes write one kind of file
-/// each, [OutputFolder] keeps files that did not change untouched. Owns the files of its output
-/// folder.
+/// Generates Java sources from Kafka's message definitions; runs only in the build of `wire`.
+/// [Generator] is the entry point: [SchemaReader] reads the definitions, each `*Source` class
+/// writes one kind of file, and [OutputFolder] leaves unchanged files untouched. This package owns
+/// the files in its output folder.
 ///
 /// Threads: one.
 @NullMarked
