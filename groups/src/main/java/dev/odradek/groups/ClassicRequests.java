@@ -16,8 +16,8 @@ import dev.odradek.wire.message.LeaveGroupResponse;
 import dev.odradek.wire.message.SyncGroupRequest;
 import dev.odradek.wire.message.SyncGroupResponse;
 
-/// Requests of the classic protocol. Their group may be a consumer group meanwhile, which serves
-/// members of both protocols.
+/// Routes classic protocol requests. The group may have been converted to a consumer group, which
+/// serves members of both protocols.
 final class ClassicRequests {
     private final ClassicProtocol classic;
     private final ConsumerGroups consumer;

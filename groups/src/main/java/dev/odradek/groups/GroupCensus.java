@@ -3,7 +3,7 @@ package dev.odradek.groups;
 import dev.odradek.groups.directory.GroupType;
 import java.util.Map;
 
-/// How many groups and committed offsets a shard has.
+/// The number of groups and committed offsets in a shard.
 ///
-/// @param groups by type, then by state as ListGroups words it
+/// @param groups group counts by type, then by state name as ListGroups reports it
 public record GroupCensus(Map<GroupType, Map<String, Integer>> groups, int offsets) {}

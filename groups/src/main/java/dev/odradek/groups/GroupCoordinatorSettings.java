@@ -6,7 +6,7 @@ import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.share.ShareSettings;
 import dev.odradek.groups.streams.StreamsSettings;
 
-/// What the broker's settings say about groups.
+/// The broker settings that apply to groups.
 public record GroupCoordinatorSettings(
         ClassicGroupSettings classic,
         ConsumerGroupSettings consumer,

@@ -63,12 +63,12 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     private final ShareGroups share;
     private final GroupOffsets offsets;
 
-    /// @param context its undo log is shared with the [dev.odradek.groups.shard.ShardCore] around
-    ///   this shard
-    /// @param shareStates the share coordinators of the cluster
-    /// @param internalTopics creates what streams groups need
-    /// @param memberIdSuffix a new unique text each time, the random part of member ids
-    /// @param events told what happened, and how often
+    /// @param context the shard's context, whose undo log is shared with the enclosing
+    ///   [dev.odradek.groups.shard.ShardCore]
+    /// @param shareStates access to the cluster's share coordinators
+    /// @param internalTopics creates the internal topics of streams groups
+    /// @param memberIdSuffix supplies the random part of member IDs, unique on each call
+    /// @param events receives each event with its count
     public GroupCoordinatorShard(
             GroupCoordinatorSettings settings,
             ShardContext context,
@@ -149,7 +149,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                             consumer.replay(record)
                                     || share.replay(record)
                                     || streams.replay(record),
-                            "no rule for key type %d",
+                            "no replay handler for record key type %d",
                             record.key().apiKey());
         }
     }
@@ -182,7 +182,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             case MemberTimer timer -> onMemberTimer(timer, result);
             case InitialDelayTimer timer -> streams.onTimer(timer, result);
             case GroupOffsets.ExpiryTimer _ -> offsets.onExpiry(result);
-            default -> Invariant.check(false, "no rule for timer %s", key);
+            default -> Invariant.check(false, "no handler for timer %s", key);
         }
     }
 
@@ -191,7 +191,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             case CONSUMER -> consumer.onTimer(timer, result);
             case SHARE -> share.onTimer(timer, result);
             case STREAMS -> streams.onTimer(timer, result);
-            case CLASSIC -> Invariant.check(false, "no rule for timer %s", timer);
+            case CLASSIC -> Invariant.check(false, "no handler for timer %s", timer);
         }
     }
 
@@ -202,7 +202,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         share.onTopicsDeleted(deleted.values(), result);
     }
 
-    /// Counts what there is.
+    /// Returns the current group and offset counts.
     public GroupCensus census() {
         var groups = new EnumMap<GroupType, Map<String, Integer>>(GroupType.class);
         for (Group group : directory.all()) {
@@ -236,7 +236,8 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return offsets;
     }
 
-    /// ListGroups: states in whatever case, types by name; an unknown type stands for no group.
+    /// Handles ListGroups. State filters are case-insensitive, type filters match by name, and an
+    /// unknown type matches no group.
     ListGroupsResponse list(ListGroupsRequest request) {
         Set<String> states = new HashSet<>();
         request.statesFilter().forEach(state -> states.add(state.toLowerCase(Locale.ROOT).trim()));
@@ -259,7 +260,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return response;
     }
 
-    /// How far each group is, for whoever watches them.
+    /// Returns the member count and committed offsets of each group, for monitoring.
     public List<GroupProgress> progress() {
         List<GroupProgress> all = new ArrayList<>(directory.size());
         for (Group group : directory.all()) {
@@ -274,7 +275,8 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return all;
     }
 
-    /// DeleteGroups: with all that they have committed, and what share coordinators keep.
+    /// Handles DeleteGroups. Also deletes the groups' committed offsets and their state in the
+    /// share coordinators.
     void delete(
             DeleteGroupsRequest request,
             ResponseFuture<DeleteGroupsResponse> future,
@@ -287,7 +289,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                 result);
     }
 
-    /// @param errors of groups that have to stay
+    /// @param errors the errors of the groups that cannot be deleted, by group ID
     private DeleteGroupsResponse delete(
             DeleteGroupsRequest request, Map<String, ErrorCode> errors, CoordinatorResult result) {
         var response = new DeleteGroupsResponse();

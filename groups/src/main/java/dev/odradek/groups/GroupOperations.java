@@ -23,8 +23,8 @@ import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
 import dev.odradek.wire.message.SyncGroupRequest;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
 
-/// The table of all that can be asked of a group coordinator: where the group's id is in the
-/// request, and which class decides.
+/// The table of group coordinator operations: for each API, how to find the group ID in the request
+/// and which class handles it.
 ///
 /// Source of checks and errors: Kafka 4.3.1 GroupCoordinatorService.
 public final class GroupOperations {
@@ -32,7 +32,8 @@ public final class GroupOperations {
 
     private GroupOperations() {}
 
-    /// Requests about several groups name one partition's groups only: their handlers see to that.
+    /// Builds the table. Request handlers ensure that a request for several groups only names
+    /// groups of one partition.
     public static OperationTable<GroupCoordinatorShard> of(GroupCoordinatorSettings settings) {
         var table = new OperationTable<GroupCoordinatorShard>();
 
@@ -151,7 +152,8 @@ public final class GroupOperations {
                         (_, _, error) -> ShareGroupOffsets.deleteError(error, error.message()));
     }
 
-    /// Members have a group; offsets may be committed without one, under the empty id.
+    /// Rejects the empty group ID, which is only valid for offsets committed without group
+    /// membership.
     private static ErrorCode checkGroupId(String groupId) {
         return groupId.isEmpty() ? ErrorCode.INVALID_GROUP_ID : ErrorCode.NONE;
     }
@@ -164,7 +166,7 @@ public final class GroupOperations {
         return error != ErrorCode.NONE || isWithin ? error : ErrorCode.INVALID_SESSION_TIMEOUT;
     }
 
-    /// Who asked wrongly is told its member id again.
+    /// Builds an error response. Validation errors echo the member ID of the request.
     private static JoinGroupResponse joinError(JoinGroupRequest request, ErrorCode error) {
         return switch (error) {
             case INVALID_GROUP_ID, INVALID_SESSION_TIMEOUT ->
@@ -180,7 +182,8 @@ public final class GroupOperations {
                 : checkGroupId(request.groupId());
     }
 
-    /// While the group is loaded its members cannot know better than to go on.
+    /// Builds an error response. While the coordinator is loading, heartbeats succeed so that
+    /// members keep consuming.
     private static HeartbeatResponse heartbeatError(ErrorCode error) {
         ErrorCode told = error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error;
         return new HeartbeatResponse().errorCode(told.code());

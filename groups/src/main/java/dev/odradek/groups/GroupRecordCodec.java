@@ -6,7 +6,7 @@ import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.coordinator.GroupRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Records of `__consumer_offsets` as bytes.
+/// Serializes and deserializes the records of `__consumer_offsets`.
 public final class GroupRecordCodec extends VersionedRecordCodec {
     public static final GroupRecordCodec INSTANCE = new GroupRecordCodec();
 

@@ -7,19 +7,20 @@ import dev.odradek.wire.coordinator.GroupMetadataKey;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Finds in the log the groups that stopped being consumer groups while they had members, and have
-/// not rebalanced since. Their members may not know that they are to join again, and until they do,
-/// nobody reads what the members that left had.
+/// Detects, during replay, the groups that were converted from consumer to classic groups while
+/// they had members and have not rebalanced since. Their members may not know that they must
+/// rejoin, and until they do, the partitions of departed members are not consumed.
 @OwnedBy("coordinator queue")
 final class UnfinishedConversions {
     private final Set<String> groupIds = new HashSet<>();
 
-    /// The consumer group that the record before deleted; empty when it was another one.
+    /// The ID of the consumer group that the previous record deleted, or empty if it was any other
+    /// record.
     private String ended = "";
 
     private boolean isLoaded;
 
-    /// Takes in the next record of the log, until [#take].
+    /// Inspects the next record of the log. Does nothing after [#take].
     void note(CoordinatorRecord record) {
         if (isLoaded) {
             return;
@@ -40,7 +41,7 @@ final class UnfinishedConversions {
         }
     }
 
-    /// The groups, once the log is read.
+    /// Returns the IDs of the detected groups. Called once the log is loaded.
     Set<String> take() {
         isLoaded = true;
         Set<String> found = Set.copyOf(groupIds);

@@ -1,8 +1,8 @@
-/// The group coordinator: one [dev.odradek.groups.GroupCoordinatorShard] for each partition of
-/// `__consumer_offsets`, pure, from requests and records to records and responses. What can be
-/// asked of it is in [dev.odradek.groups.GroupOperations].
+/// The group coordinator: one [dev.odradek.groups.GroupCoordinatorShard] per partition of
+/// `__consumer_offsets`. A shard is a pure state machine that turns requests and records into
+/// records and responses. [dev.odradek.groups.GroupOperations] lists the supported requests.
 ///
-/// Files: records of `__consumer_offsets`, through its owner.
+/// Files: records of `__consumer_offsets`, written through the shard's owner.
 ///
 /// Threads: the shard's owner.
 @NullMarked

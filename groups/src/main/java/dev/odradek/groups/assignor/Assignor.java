@@ -4,11 +4,11 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 import java.util.Set;
 
-/// Spreads the partitions of a group's topics over its members.
+/// Assigns the partitions of a group's subscribed topics to its members.
 public interface Assignor {
-    /// As members and settings name it.
+    /// Returns the name by which members and settings select this assignor.
     String name();
 
-    /// @return partitions by topic, by member id; a member that is missing gets nothing
+    /// @return partitions by member ID and topic ID; a member without an entry gets no partitions
     Map<String, Map<Uuid, Set<Integer>>> assign(GroupSpec group);
 }

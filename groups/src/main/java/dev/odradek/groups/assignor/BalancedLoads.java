@@ -10,23 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The uniform assignment of a group whose members read different topics. Free partitions go to
-/// those of their readers that have the fewest; afterwards readers of a topic that have many pass
-/// partitions to readers that have few, topic by topic, until nothing moves any more.
+/// The uniform assignment for a group with heterogeneous subscriptions. Each unassigned partition
+/// goes to the least loaded subscriber of its topic. Partitions then move from the most loaded to
+/// the least loaded subscribers, topic by topic, until nothing moves.
 final class BalancedLoads {
     private static final int FREE = -1;
 
-    /// Rounds over all topics. Overlapping subscriptions may need many for a little more balance.
+    /// The maximum number of passes over all topics. Overlapping subscriptions can take many passes
+    /// for little gain in balance.
     private static final int ROUNDS_MAX = 16;
 
-    /// A topic, its readers by their index, and who has each of its partitions.
+    /// A topic, the member indexes of its subscribers, and the owner of each partition.
     private record Topic(Uuid id, int[] readers, int[] owners) {
         double partitionsPerReader() {
             return (double) owners.length / readers.length;
         }
     }
 
-    /// Where little choice is left comes first.
+    /// Orders the most constrained topics first.
     private static final Comparator<Topic> HARDEST_FIRST =
             Comparator.comparingDouble(Topic::partitionsPerReader)
                     .reversed()
@@ -36,7 +37,7 @@ final class BalancedLoads {
     private final List<String> memberIds;
     private final List<Topic> topics = new ArrayList<>();
 
-    /// How many partitions each member has.
+    /// The number of partitions assigned to each member.
     private final int[] loads;
 
     BalancedLoads(GroupSpec group) {
@@ -111,13 +112,13 @@ final class BalancedLoads {
         }
     }
 
-    /// @return whether a partition changed hands
+    /// @return whether any partition changed owner
     private boolean balance(Topic topic) {
         var order = new LoadOrder(topic.readers(), loads);
         if (order.imbalance() <= 1) {
             return false;
         }
-        // What each had before; what somebody gets now stays there.
+        // Snapshot the current owners, so that no partition moves twice in this pass.
         var partitions = new HashMap<Integer, List<Integer>>();
         for (int partition = 0; partition < topic.owners().length; partition++) {
             partitions

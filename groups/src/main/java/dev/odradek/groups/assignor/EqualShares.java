@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The uniform assignment of a group whose members all read the same topics. Everyone has a share
-/// of `partitions / members`, and the first that need it one more; whoever has more than its share
-/// lets go, whoever has less takes what is free.
+/// The uniform assignment for a group whose members all subscribe to the same topics. Each member's
+/// quota is `partitions / members`, and the remainder goes, one each, to the first members that
+/// need it. Members above their quota release partitions, and members below it take unassigned
+/// ones.
 final class EqualShares {
     private record FreePartition(Uuid topicId, int partition) {}
 
@@ -41,7 +42,7 @@ final class EqualShares {
             boolean isLarger = larger > 0;
             int quota = isLarger ? least + 1 : least;
             Map<Uuid, Set<Integer>> assigned = member.getValue().assigned();
-            // Most have what they are to have: nothing is copied for them.
+            // Most members already match their quota, so avoid copying their assignment.
             int kept = mayKeep(assigned);
             Map<Uuid, Set<Integer>> share = assigned;
             if (kept < 0 || kept > quota) {
@@ -50,7 +51,7 @@ final class EqualShares {
             }
             int missing = quota - kept;
             if (isLarger && missing > 0 && membersLeft > larger) {
-                // Somebody after it may have the larger share already.
+                // A later member may already own the extra partition.
                 isLarger = false;
                 missing--;
             }
@@ -68,7 +69,9 @@ final class EqualShares {
         return assignments;
     }
 
-    /// @return how many partitions there are
+    /// Collects the unassigned partitions.
+    ///
+    /// @return the total number of partitions
     private int findFree() {
         var taken = new HashMap<Uuid, BitSet>();
         for (MemberSpec member : group.members().values()) {
@@ -92,7 +95,8 @@ final class EqualShares {
         return sum;
     }
 
-    /// @return how many partitions these are; -1 when there is one of a topic that nobody reads
+    /// @return the number of assigned partitions, or -1 if any belongs to a topic that is no longer
+    ///   subscribed
     private int mayKeep(Map<Uuid, Set<Integer>> assigned) {
         int count = 0;
         for (var topic : assigned.entrySet()) {
@@ -110,9 +114,9 @@ final class EqualShares {
         return copy;
     }
 
-    /// Puts up to `quota` of the assigned partitions into `kept`, and sets the others free.
+    /// Puts up to `quota` of the assigned partitions into `kept` and marks the rest unassigned.
     ///
-    /// @return how many are kept
+    /// @return the number of partitions kept
     private int keep(Map<Uuid, Set<Integer>> assigned, int quota, Map<Uuid, Set<Integer>> kept) {
         int count = 0;
         for (var topic : assigned.entrySet()) {

@@ -4,17 +4,17 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/// What an assignor knows of a group.
+/// The assignor's view of a group.
 ///
-/// @param members by id; assignors walk them in the order of this map
-/// @param isHomogeneous whether all members read the same topics
-/// @param partitionCount how many partitions each of the topics has that members read
+/// @param members members by ID; assignors iterate in the order of this map
+/// @param isHomogeneous whether all members subscribe to the same topics
+/// @param partitionCount the partition count of each subscribed topic
 public record GroupSpec(
         Map<String, MemberSpec> members,
         boolean isHomogeneous,
         ToIntFunction<Uuid> partitionCount,
         Racks racks) {
-    /// For assignors that do not care where anybody is.
+    /// Creates a spec without rack information.
     public GroupSpec(
             Map<String, MemberSpec> members,
             boolean isHomogeneous,

@@ -3,9 +3,9 @@ package dev.odradek.groups.assignor;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/// The readers of a topic in the order of their loads, from both ends. The caller raises the load
-/// of whom it got as the lightest by one, and lowers that of the heaviest; so a cursor at each end
-/// is enough to keep the order:
+/// The subscribers of a topic, sorted by load and accessed from both ends. The caller increments
+/// the load of each member returned as the lightest and decrements that of the heaviest, so one
+/// cursor per end is enough to maintain the order:
 ///
 /// ```
 ///   loads   3 3 2 2 5 7 7 6 6
@@ -16,19 +16,19 @@ final class LoadOrder {
     private final int[] members;
     private final int[] loads;
 
-    /// Where the next lightest is, unless the first one has become as light.
+    /// Index of the next lightest member, unless the first member is equally light.
     private int lighter;
 
-    /// Where the next heaviest is, unless the last one is as heavy.
+    /// Index of the next heaviest member, unless the last donor is equally heavy.
     private int heavier;
 
     private int lastHeaviest;
 
-    /// Those from here on have nothing to give.
+    /// Members from this index on have no partition to give up.
     private int giversEnd;
 
-    /// @param members indices of `loads`, ascending
-    /// @param loads by member; the caller's, which changes them
+    /// @param members indexes into `loads`, ascending
+    /// @param loads partition count by member; owned and updated by the caller
     LoadOrder(int[] members, int[] loads) {
         this.members =
                 Arrays.stream(members)
@@ -41,7 +41,8 @@ final class LoadOrder {
         heavier = members.length - 1;
     }
 
-    /// How much more the heaviest has than the lightest, before anything changed.
+    /// Returns the load difference between the heaviest and the lightest member. Valid only before
+    /// any load changes.
     int imbalance() {
         return load(members.length - 1) - load(0);
     }
@@ -64,7 +65,8 @@ final class LoadOrder {
         return members[lastHeaviest];
     }
 
-    /// The one that [#heaviest] gave last has nothing to give. The last giver takes its place.
+    /// Removes the member last returned by [#heaviest] from the donors because it has no partition
+    /// to give up. The last donor takes its place.
     void dropHeaviest() {
         giversEnd--;
         int dropped = members[lastHeaviest];

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What an assignor knows of a member.
+/// The assignor's view of a member.
 ///
-/// @param instanceId of a static member, null of a dynamic one
-/// @param topicIds of the topics that it reads, all of which exist
-/// @param assigned what the last assignment gave it, partitions by topic; only in share groups is a
-///   partition given to several members
+/// @param instanceId the instance ID of a static member, or null for a dynamic member
+/// @param topicIds the subscribed topics, all of which exist
+/// @param assigned the member's partitions in the previous assignment, by topic; only share groups
+///   assign a partition to several members
 public record MemberSpec(
         @Nullable String instanceId, Set<Uuid> topicIds, Map<Uuid, Set<Integer>> assigned) {}

@@ -4,9 +4,9 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where members and replicas are: assignors of users may ask.
+/// Rack information about members and replicas, for custom assignors.
 public interface Racks {
-    /// Nobody tells.
+    /// Reports no racks.
     Racks NONE =
             new Racks() {
                 @Override
@@ -20,11 +20,11 @@ public interface Racks {
                 }
             };
 
-    /// @return null when the member does not say
+    /// @return the member's rack ID, or null if the member did not send one
     @Nullable String ofMember(String memberId);
 
-    /// The racks of a partition's replicas, as far as their brokers tell one.
+    /// Returns the racks of a partition's replicas, omitting brokers without a rack.
     ///
-    /// @param topicId of a topic that exists
+    /// @param topicId the ID of an existing topic
     List<String> ofReplicas(Uuid topicId, int partition);
 }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Gives each member a range of every topic that it reads. Members stand in the same order for all
-/// topics, so equal numbers of partitions are cut alike.
+/// Assigns each member a contiguous range of every topic that it subscribes to. Members have the
+/// same order for all topics, so topics with equal partition counts are co-partitioned.
 ///
 /// Source of the results: Kafka 4.3.1 RangeAssignor.
 public final class RangeAssignor implements Assignor {
     public static final String NAME = "range";
 
-    /// Static members come first, since their names outlive a restart.
+    /// Static members come first because their instance IDs survive a restart.
     private static final Comparator<Map.Entry<String, MemberSpec>> ORDER =
             Comparator.comparing(
                             (Map.Entry<String, MemberSpec> member) ->

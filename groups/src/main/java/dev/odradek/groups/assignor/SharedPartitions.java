@@ -10,27 +10,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Partitions of which each is read by several members where there are more members than
-/// partitions. Members keep what they have as far as that leaves everyone about the same.
+/// Assigns partitions to share group members. If there are more members than partitions, each
+/// partition is shared by several members. Members keep their partitions as far as balance allows.
 ///
-/// Who gets what depends on the order of partitions in hash tables, so these have the sizes and the
-/// hashes that they have in Kafka.
+/// The result depends on hash table iteration order, so the tables use the same capacities and hash
+/// codes as Kafka's.
 ///
-/// @param <P> a partition
+/// @param <P> the partition type
 final class SharedPartitions<P> {
     private final Collection<P> partitions;
 
-    /// How many members each partition should have.
+    /// The target number of members per partition.
     private final int sharing;
 
-    /// How many partitions each member should have, by its index.
+    /// The target number of partitions per member, by member index.
     private final int[] quotas;
 
     private final Map<P, Set<Integer>> holders;
     private final List<Set<P>> held = new ArrayList<>();
 
-    /// @param memberCount members have the indexes from 0 to below it
-    /// @param readers the indexes of those who may have these partitions, ascending
+    /// @param memberCount the number of members, which are indexed from 0
+    /// @param readers the indexes of the members eligible for these partitions, ascending
     SharedPartitions(int memberCount, List<Integer> readers, Collection<P> partitions) {
         this.partitions = partitions;
         int count = partitions.size();
@@ -46,13 +46,13 @@ final class SharedPartitions<P> {
         }
     }
 
-    /// The member has the partition from before.
+    /// Records that the member had the partition in the previous assignment.
     void hold(int member, P partition) {
         held.get(member).add(partition);
         holders.computeIfAbsent(partition, _ -> new HashSet<>()).add(member);
     }
 
-    /// @return what each member has from now on, by its index
+    /// @return the new partitions of each member, by member index
     List<Set<P>> share() {
         for (int member = 0; member < quotas.length; member++) {
             takeBack(member);
@@ -63,7 +63,7 @@ final class SharedPartitions<P> {
         return held;
     }
 
-    /// The member has no more than its quota then.
+    /// Revokes the partitions that exceed the member's quota.
     private void takeBack(int member) {
         Iterator<P> all = held.get(member).iterator();
         for (int more = held.get(member).size() - quotas[member]; more > 0; more--) {
@@ -72,7 +72,7 @@ final class SharedPartitions<P> {
         }
     }
 
-    /// The partition has no more members than it should then.
+    /// Revokes the partition from the members that exceed the target number per partition.
     private void takeBack(P partition, Set<Integer> members) {
         Iterator<Integer> all = members.iterator();
         for (int more = members.size() - sharing; more > 0; more--) {
@@ -81,9 +81,9 @@ final class SharedPartitions<P> {
         }
     }
 
-    /// Goes round those who have less than their quota. Ends when nobody among them lacks the
-    /// partition whose turn it is, though others may still have too few members: another order
-    /// could do better, but not by much.
+    /// Assigns partitions round-robin to members below their quota. Stops when all of these members
+    /// already have the current partition, even if other partitions still have too few members. A
+    /// different order could do only slightly better.
     private void handOut() {
         List<Integer> takers = new ArrayList<>();
         for (int member = 0; member < quotas.length; member++) {

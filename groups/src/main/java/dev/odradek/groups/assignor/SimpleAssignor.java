@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Spreads the partitions of a share group over its members; one partition may have several.
+/// Assigns the partitions of a share group to its members. A partition may be assigned to several
+/// members.
 ///
 /// Source of the results: Kafka 4.3.1 SimpleAssignor.
 public final class SimpleAssignor {
@@ -29,8 +30,8 @@ public final class SimpleAssignor {
         members = List.copyOf(group.members().values());
     }
 
-    /// @param assignable the partitions that members may have, by topic
-    /// @return partitions by topic, by member id; a member that is missing gets nothing
+    /// @param assignable the partitions that may be assigned, by topic
+    /// @return partitions by member ID and topic ID; a member without an entry gets no partitions
     public static Map<String, Map<Uuid, Set<Integer>>> assign(
             GroupSpec group, Map<Uuid, Set<Integer>> assignable) {
         return new SimpleAssignor(group, assignable).assign();
@@ -57,8 +58,7 @@ public final class SimpleAssignor {
         return byId;
     }
 
-    /// All members read the same topics: it is their partitions in all that everyone has as many
-    /// of.
+    /// Handles homogeneous subscriptions by balancing the partitions of all topics together.
     private void assignTogether(Set<Uuid> topicIds) {
         var partitions = new ArrayList<Partition>();
         topicIds.forEach(id -> assignable(id).forEach(p -> partitions.add(new Partition(id, p))));
@@ -87,7 +87,7 @@ public final class SimpleAssignor {
         }
     }
 
-    /// One topic of several, for those who read it.
+    /// Assigns a single topic to its subscribers, for heterogeneous subscriptions.
     private void assign(Uuid topicId) {
         List<Integer> readers =
                 IntStream.range(0, members.size())

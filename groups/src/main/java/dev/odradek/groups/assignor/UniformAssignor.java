@@ -4,8 +4,8 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 import java.util.Set;
 
-/// Gives all members about the same number of partitions, and lets them keep what they have where
-/// that allows it.
+/// Assigns about the same number of partitions to every member, preserving existing assignments
+/// where balance allows.
 ///
 /// Source of the results: Kafka 4.3.1 UniformAssignor.
 public final class UniformAssignor implements Assignor {

@@ -1,10 +1,10 @@
-/// The assignors of consumer groups: who reads which partitions. Given the same group they decide
-/// as Kafka's do, down to the order in which they walk hash tables, so that a group moves between
-/// coordinators of both kinds without partitions changing hands.
+/// The server-side assignors of consumer groups. For the same group they produce the same
+/// assignment as Kafka's assignors, down to hash table iteration order, so a group can move between
+/// a Kafka coordinator and this one without partitions changing owner.
 ///
 /// Files: none.
 ///
-/// Threads: none; without state.
+/// Threads: none; stateless.
 @NullMarked
 package dev.odradek.groups.assignor;
 

@@ -2,10 +2,10 @@ package dev.odradek.groups.classic;
 
 import java.util.Arrays;
 
-/// A way of assigning that a member can take part in, and what it has to say for it.
+/// An assignment protocol that a member supports, with the member's metadata for it.
 ///
-/// @param name as the members know it, `range` for one
-/// @param metadata opaque; a consumer's subscription for one; not to be changed
+/// @param name the protocol name, such as `range`
+/// @param metadata opaque bytes, such as a consumer's subscription; must not be modified
 public record AssignmentProtocol(String name, byte[] metadata) {
     @Override
     public boolean equals(Object other) {

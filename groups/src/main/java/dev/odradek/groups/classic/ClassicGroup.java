@@ -23,15 +23,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A classic group: its members, their choice of a protocol, and what of it is decided.
+/// A classic group: its members, state, generation and selected protocol.
 ///
 /// Source: Kafka 4.3.1 ClassicGroup.
 @OwnedBy("coordinator queue")
 public final class ClassicGroup implements Group {
-    /// The protocol type of consumers, whichever protocol their group speaks.
+    /// The protocol type of consumers, in both classic and consumer groups.
     public static final String CONSUMER_PROTOCOL_TYPE = "consumer";
 
-    /// It is not known since when a group is in its state.
+    /// Indicates that the time of the last state change is unknown.
     public static final long NO_TIMESTAMP = -1;
 
     private final String groupId;
@@ -49,29 +49,29 @@ public final class ClassicGroup implements Group {
     private final Map<String, Integer> membersByProtocol = new HashMap<>();
     private int awaitingJoin;
 
-    /// Given an id, not joined with it yet.
+    /// Members that were given an ID but have not yet joined with it.
     private final Set<String> pendingJoin = new HashSet<>();
 
-    /// In the generation, not synced yet.
+    /// Members of the current generation that have not yet sent SyncGroup.
     private final Set<String> pendingSync = new LinkedHashSet<>();
 
-    /// The leader's assignment for this generation is on its way into the log.
+    /// Whether the leader's assignment for this generation is being written to the log.
     private boolean assigning;
 
-    /// Null when it is not known what the members read.
+    /// Null if the members' subscriptions are unknown.
     private @Nullable Set<String> subscribedTopics;
 
-    /// During the first rebalance of an empty group: somebody came since the timer was set.
+    /// During the initial rebalance: whether a member joined since the timer was scheduled.
     private boolean newMemberAdded;
 
-    /// During the first rebalance of an empty group: what is left to wait for more members, and how
-    /// long the running timer is.
+    /// During the initial rebalance: the remaining time to wait for more members, and the delay of
+    /// the current timer.
     private int initialRemainingMs;
 
     private int initialDelayMs;
 
-    /// An empty group of generation 0 without protocol type: also what offsets without a group are
-    /// committed to.
+    /// Creates an empty group at generation 0 with no protocol type. Such a group also holds
+    /// offsets committed without group membership.
     public ClassicGroup(String groupId, long stateSinceMs) {
         this.groupId = groupId;
         this.stateSinceMs = stateSinceMs;
@@ -114,7 +114,7 @@ public final class ClassicGroup implements Group {
         return previousState;
     }
 
-    /// When it came into its state, or [#NO_TIMESTAMP].
+    /// Returns the time of the last state change, or [#NO_TIMESTAMP].
     long stateSinceMs() {
         return stateSinceMs;
     }
@@ -141,13 +141,13 @@ public final class ClassicGroup implements Group {
 
     void become(GroupState next, long nowMs) {
         Invariant.check(
-                state.mayBecome(next), "group %s cannot go from %s to %s", groupId, state, next);
+                state.mayBecome(next), "group %s cannot transition from %s to %s", groupId, state, next);
         previousState = state;
         state = next;
         stateSinceMs = nowMs;
     }
 
-    /// Takes over what a record says of the group as a whole; members are added afterwards.
+    /// Restores the group-level fields from a record. Members are added afterwards.
     void restore(
             int generation,
             @Nullable String protocolType,
@@ -161,7 +161,7 @@ public final class ClassicGroup implements Group {
         this.state = hasMembers ? GroupState.STABLE : GroupState.EMPTY;
     }
 
-    /// Takes over the members of a group of another protocol, with what they have: stable, in
+    /// Restores the members and assignments of a converted group. The group becomes stable at
     /// `generation`.
     void restore(int generation, List<Membership> memberships, long nowMs) {
         this.generation = generation;
@@ -174,15 +174,15 @@ public final class ClassicGroup implements Group {
         learnSubscriptions();
     }
 
-    // Members.
+    // Members
 
-    /// Everyone as it is now, for a group of another protocol.
+    /// Returns a snapshot of all members, for conversion to another group type.
     public List<Membership> memberships() {
         return members.values().stream().map(Membership::of).toList();
     }
 
-    /// The protocol of the generation; before the first one, that which members would choose. The
-    /// group has members.
+    /// Returns the protocol of the current generation or, before the first generation, the protocol
+    /// that the members would select. The group must have members.
     public String commonProtocol() {
         return protocolName == null ? selectProtocol() : protocolName;
     }
@@ -228,8 +228,8 @@ public final class ClassicGroup implements Group {
         pendingJoin.remove(member.memberId());
     }
 
-    /// Forgets a member, joined or pending; nothing happens when there is none. The caller has
-    /// answered what waits.
+    /// Removes a joined or pending member, if present. The caller must have completed the member's
+    /// pending responses.
     void remove(String memberId) {
         ClassicMember member = members.remove(memberId);
         if (member != null) {
@@ -248,19 +248,18 @@ public final class ClassicGroup implements Group {
         pendingSync.remove(memberId);
     }
 
-    /// What each member has, by member id.
+    /// Returns the assignments by member ID.
     Map<String, byte[]> assignments() {
         var assignments = new HashMap<String, byte[]>();
         members.values().forEach(m -> assignments.put(m.memberId(), m.assignment()));
         return assignments;
     }
 
-    /// Puts a new member id in the place of the one that a static member had. Nothing may wait
-    /// under the old one.
+    /// Replaces the member ID of a static member. No request may be pending under the old ID.
     ClassicMember replace(ClassicMember old, String newMemberId) {
         Invariant.check(
                 !old.awaitsJoin() && old.sync() == null,
-                "%s of %s is replaced while it waits",
+                "member %s of group %s was replaced while a response was pending",
                 old.memberId(),
                 groupId);
         var renamed = new ClassicMember(old.identity().renamed(newMemberId), old.joinOptions());
@@ -289,7 +288,7 @@ public final class ClassicGroup implements Group {
         awaitJoin(member, join);
     }
 
-    /// Sets or clears the JoinGroup that waits.
+    /// Sets or clears the member's pending JoinGroup response.
     void awaitJoin(ClassicMember member, @Nullable ResponseFuture<JoinGroupResponse> join) {
         awaitingJoin += (join == null ? 0 : 1) - (member.awaitsJoin() ? 1 : 0);
         member.join(join);
@@ -311,12 +310,12 @@ public final class ClassicGroup implements Group {
         pendingJoin.add(memberId);
     }
 
-    /// Members whose SyncGroup is missing in this generation.
+    /// Returns the members that have not sent SyncGroup in this generation.
     Set<String> pendingSync() {
         return pendingSync;
     }
 
-    /// The longest that any member wants to be waited for.
+    /// Returns the largest rebalance timeout of all members.
     int rebalanceTimeoutMs() {
         int longest = 0;
         for (ClassicMember member : members.values()) {
@@ -325,7 +324,7 @@ public final class ClassicGroup implements Group {
         return longest;
     }
 
-    /// @return [ErrorCode#NONE] when the member exists, and holds the instance id if one is given
+    /// @return [ErrorCode#NONE] if the member exists and owns the instance ID, if one is given
     ErrorCode checkMember(@Nullable String memberId, @Nullable String instanceId) {
         if (instanceId != null) {
             String holder = memberIdByInstance.get(instanceId);
@@ -340,9 +339,9 @@ public final class ClassicGroup implements Group {
                 : ErrorCode.UNKNOWN_MEMBER_ID;
     }
 
-    /// Gives the lead to a member that has joined when the leader has not.
+    /// If the leader has not rejoined, elects a member that has.
     ///
-    /// @return false when nobody has joined
+    /// @return false if no member has rejoined
     boolean electJoinedLeader() {
         ClassicMember leader = leaderId == null ? null : members.get(leaderId);
         if (leader == null) {
@@ -360,9 +359,9 @@ public final class ClassicGroup implements Group {
         return false;
     }
 
-    // The protocol.
+    // Protocol selection
 
-    /// Whether somebody with these protocols fits to the members there are.
+    /// Returns whether a member with these protocols is compatible with the current members.
     boolean supports(String candidateType, List<AssignmentProtocol> protocols) {
         if (isEmpty()) {
             return !candidateType.isEmpty() && !protocols.isEmpty();
@@ -378,10 +377,10 @@ public final class ClassicGroup implements Group {
         return false;
     }
 
-    /// The protocol with the most votes among those that all members know; on a draw the one that
-    /// was voted for first.
+    /// Returns the protocol with the most votes among those that all members support. On a tie, the
+    /// protocol that was voted for first wins.
     String selectProtocol() {
-        Invariant.check(!members.isEmpty(), "group %s has nobody to vote", groupId);
+        Invariant.check(!members.isEmpty(), "group %s has no members to select a protocol", groupId);
         var candidates = new HashSet<String>();
         membersByProtocol.forEach((name, count) -> {
             if (count == members.size()) {
@@ -395,7 +394,7 @@ public final class ClassicGroup implements Group {
         return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 
-    /// Begins the next generation with the members there are.
+    /// Starts the next generation with the current members.
     void beginGeneration(long nowMs) {
         generation++;
         protocolName = members.isEmpty() ? null : selectProtocol();
@@ -429,7 +428,7 @@ public final class ClassicGroup implements Group {
         }
     }
 
-    // The first rebalance of an empty group.
+    // Initial rebalance of an empty group
 
     boolean newMemberAdded() {
         return newMemberAdded;
@@ -452,7 +451,7 @@ public final class ClassicGroup implements Group {
         initialRemainingMs = remainingMs;
     }
 
-    // As any group.
+    // Group interface
 
     @Override
     public int memberCount() {

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// A member of a classic group.
 @OwnedBy("coordinator queue")
 final class ClassicMember {
-    /// What a member with nothing assigned has.
+    /// The empty assignment.
     static final byte[] NO_ASSIGNMENT = new byte[0];
 
-    /// Who a member is; never changes.
+    /// The immutable identity of a member.
     ///
-    /// @param instanceId of a static member, null of a dynamic one
-    /// @param clientHost as Kafka words it: `/127.0.0.1`
+    /// @param instanceId the instance ID of a static member, or null for a dynamic member
+    /// @param clientHost in Kafka's format, such as `/127.0.0.1`
     record Identity(
             String memberId, @Nullable String instanceId, String clientId, String clientHost) {
         Identity renamed(String newMemberId) {
@@ -26,7 +26,7 @@ final class ClassicMember {
         }
     }
 
-    /// What a member asks for each time it joins.
+    /// The parameters that a member sends with each JoinGroup.
     record JoinOptions(
             int rebalanceTimeoutMs, int sessionTimeoutMs, List<AssignmentProtocol> protocols) {
         JoinOptions {
@@ -78,7 +78,7 @@ final class ClassicMember {
         assignment = bytes;
     }
 
-    /// The JoinGroup that waits for the group; null when none does.
+    /// Returns the pending JoinGroup response, or null if there is none.
     @Nullable ResponseFuture<JoinGroupResponse> join() {
         return join;
     }
@@ -91,7 +91,8 @@ final class ClassicMember {
         return join != null;
     }
 
-    /// The SyncGroup that waits for the leader's; null when none does.
+    /// Returns the SyncGroup response that is waiting for the leader's assignment, or null if there
+    /// is none.
     @Nullable ResponseFuture<SyncGroupResponse> sync() {
         return sync;
     }
@@ -100,7 +101,7 @@ final class ClassicMember {
         sync = waiting;
     }
 
-    /// Has not been told its id by a JoinGroup response yet.
+    /// Returns whether the member has yet to receive its ID in a JoinGroup response.
     boolean isNew() {
         return isNew;
     }
@@ -109,8 +110,8 @@ final class ClassicMember {
         isNew = value;
     }
 
-    /// Whether its silence is our doing: it waits for an answer and cannot send heartbeats
-    /// meanwhile.
+    /// Returns whether the member is blocked on a response from the coordinator and therefore
+    /// cannot send heartbeats.
     boolean isKeptWaiting() {
         return !isNew && (join != null || sync != null);
     }
@@ -121,18 +122,19 @@ final class ClassicMember {
                 return protocol.metadata();
             }
         }
-        Invariant.check(false, "member %s does not know %s", memberId(), protocolName);
+        Invariant.check(false, "member %s does not support protocol %s", memberId(), protocolName);
         return NO_ASSIGNMENT;
     }
 
-    /// Its first choice among `candidates`, of which it knows at least one.
+    /// Returns the member's preferred protocol among `candidates`, at least one of which it must
+    /// support.
     String vote(Set<String> candidates) {
         for (AssignmentProtocol protocol : joinOptions.protocols()) {
             if (candidates.contains(protocol.name())) {
                 return protocol.name();
             }
         }
-        Invariant.check(false, "member %s knows none of %s", memberId(), candidates);
+        Invariant.check(false, "member %s supports none of the protocols %s", memberId(), candidates);
         return "";
     }
 }

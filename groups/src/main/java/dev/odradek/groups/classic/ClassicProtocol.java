@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The classic protocol over the groups of a shard: a class for each of the larger APIs, and what
-/// heartbeats, records and timers mean.
+/// The classic protocol for the groups of a shard. Handles heartbeats, record replay and timers,
+/// and has one delegate for each larger API.
 @OwnedBy("coordinator queue")
 public final class ClassicProtocol {
     private final GroupDirectory directory;
@@ -25,8 +25,8 @@ public final class ClassicProtocol {
     private final LeaveGroup leaveGroup;
     private final DescribeGroups describeGroups;
 
-    /// @param memberIdSuffix a new unique text each time, the random part of member ids
-    /// @param onRebalanced told when the members of a group have got their shares
+    /// @param memberIdSuffix supplies the random part of member IDs, unique on each call
+    /// @param onRebalanced called when the members of a group have received their assignments
     public ClassicProtocol(
             GroupDirectory directory,
             ClassicGroupSettings settings,
@@ -57,7 +57,7 @@ public final class ClassicProtocol {
         return describeGroups;
     }
 
-    /// Heartbeat: a member lives, and hears whether it has to join again.
+    /// Handles Heartbeat: extends the member's session and reports whether it must rejoin.
     public HeartbeatResponse heartbeat(HeartbeatRequest request, CoordinatorResult result) {
         return new HeartbeatResponse().errorCode(extendSession(request, result).code());
     }
@@ -83,7 +83,7 @@ public final class ClassicProtocol {
                 : ErrorCode.NONE;
     }
 
-    /// @param value null when the group was deleted
+    /// @param value null if the group was deleted
     public void replay(String groupId, @Nullable GroupMetadataValue value) {
         if (value != null) {
             directory.put(ClassicRecords.restore(groupId, value));
@@ -97,14 +97,15 @@ public final class ClassicProtocol {
             if (group instanceof ClassicGroup classic) {
                 classic.members().forEach(member -> Sessions.extend(classic, member, result));
                 if (classic.size() > settings.maxSize()) {
-                    // The allowed size was lowered: in the rebalance the last ones find no room.
+                    // The maximum group size was lowered. The rebalance evicts the members that
+                    // rejoin last.
                     rebalances.prepare(classic, result);
                 }
             }
         }
     }
 
-    /// Has the members of a group join again, if it has any.
+    /// Starts a rebalance if the group is a stable classic group.
     public void rebalance(String groupId, CoordinatorResult result) {
         if (directory.get(groupId) instanceof ClassicGroup group && group.isIn(GroupState.STABLE)) {
             rebalances.prepare(group, result);
@@ -130,8 +131,9 @@ public final class ClassicProtocol {
         }
     }
 
-    /// Ends a group whose members go on in another protocol: who waits joins again there. The
-    /// caller puts the other group into its place.
+    /// Removes a group that is being converted to another type. Pending requests fail with
+    /// REBALANCE_IN_PROGRESS so that members rejoin. The caller adds the converted group in its
+    /// place.
     public void leaveToAnother(ClassicGroup group, CoordinatorResult result) {
         for (ClassicMember member : group.members()) {
             Rebalances.answerJoin(
@@ -148,12 +150,13 @@ public final class ClassicProtocol {
         directory.remove(group.groupId());
     }
 
-    /// Goes on with a group whose members all speak the classic protocol now.
+    /// Creates a classic group from a converted group whose members all use the classic protocol.
     ///
-    /// @param members at least one, which have a protocol in common
-    /// @param held the assignments of members that read something else until they join again
-    /// @param rebalances whether they have to join again, since what they have is not what they are
-    ///   to have
+    /// @param members at least one member; all must have a protocol in common
+    /// @param held the current assignments of the members that own something other than their
+    ///   target until they rejoin
+    /// @param rebalances whether the members must rejoin because their current assignments differ
+    ///   from the target
     public void takeFromAnother(
             String groupId,
             int generation,

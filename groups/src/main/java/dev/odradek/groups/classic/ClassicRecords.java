@@ -7,18 +7,18 @@ import dev.odradek.wire.coordinator.GroupMetadataValue;
 import java.util.List;
 import java.util.Map;
 
-/// A classic group as a record of `__consumer_offsets`, and back.
+/// Converts between classic groups and records of `__consumer_offsets`.
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers and GroupMetadataManager.replay.
 public final class ClassicRecords {
-    /// The version Kafka 4.3.1 writes, whatever its metadata.version.
+    /// The version that Kafka 4.3.1 writes, regardless of metadata.version.
     private static final int VALUE_VERSION = 3;
 
     private ClassicRecords() {}
 
-    /// The group as it is, its members with what `assignment` has for them.
+    /// Returns the record for the group's current state with the given assignments.
     ///
-    /// @param assignments by member id; complete
+    /// @param assignments assignments by member ID, with an entry for every member
     static CoordinatorRecord group(ClassicGroup group, Map<String, byte[]> assignments) {
         var value = head(group).protocol(group.protocolName()).leader(group.leaderId());
         value.generation(group.generation());
@@ -27,7 +27,7 @@ public final class ClassicRecords {
             byte[] assignment = assignments.get(member.memberId());
             Invariant.check(
                     protocolName != null && assignment != null,
-                    "group %s has nothing to write of %s",
+                    "group %s has no protocol or no assignment for member %s",
                     group.groupId(),
                     member.memberId());
             if (protocolName == null || assignment == null) {
@@ -49,7 +49,7 @@ public final class ClassicRecords {
         return record(group.groupId(), value);
     }
 
-    /// A group that somebody is about to join for the first time.
+    /// Returns the record for a new group, written when its first member joins.
     static CoordinatorRecord empty(ClassicGroup group) {
         return record(
                 group.groupId(),
@@ -60,7 +60,7 @@ public final class ClassicRecords {
         return CoordinatorRecord.tombstone(new GroupMetadataKey().group(groupId));
     }
 
-    /// The group that a record tells of: empty or stable.
+    /// Rebuilds a group from its record. The group is either empty or stable.
     public static ClassicGroup restore(String groupId, GroupMetadataValue value) {
         var group = new ClassicGroup(groupId, value.currentStateTimestamp());
         String protocolType = value.protocolType().isEmpty() ? null : value.protocolType();

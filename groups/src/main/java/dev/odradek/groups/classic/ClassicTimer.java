@@ -2,16 +2,17 @@ package dev.odradek.groups.classic;
 
 import dev.odradek.groups.shard.TimerKey;
 
-/// What a classic group waits for with an eye on the clock.
+/// The timers of a classic group.
 public sealed interface ClassicTimer extends TimerKey {
     String groupId();
 
-    /// A sign of life of a member, or the second join of one that was just given an id.
+    /// The session timeout of a member, or the deadline for a pending member to rejoin with its new
+    /// ID.
     record Session(String groupId, String memberId) implements ClassicTimer {}
 
-    /// The end of the join phase.
+    /// The deadline of the join phase.
     record Join(String groupId) implements ClassicTimer {}
 
-    /// SyncGroup of every member of a generation.
+    /// The deadline for all members of a generation to send SyncGroup.
     record Sync(String groupId) implements ClassicTimer {}
 }

@@ -7,9 +7,10 @@ import dev.odradek.wire.message.DescribeGroupsResponse;
 import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroup;
 import dev.odradek.wire.message.DescribeGroupsResponse.DescribedGroupMember;
 
-/// DescribeGroups.
+/// Handles DescribeGroups.
 ///
-/// Source: Kafka 4.3.1 GroupMetadataManager.describeGroups; KIP-1043 (version 6 says why).
+/// Source: Kafka 4.3.1 GroupMetadataManager.describeGroups; KIP-1043 (version 6 adds the error and
+/// its message).
 public final class DescribeGroups {
     private static final int ERROR_SINCE = 6;
 

@@ -1,17 +1,17 @@
 package dev.odradek.groups.classic;
 
-/// Where a classic group stands.
+/// The state of a classic group.
 ///
 /// ```
-///            join                 all joined, or time is up
+///            join                 all joined, or timeout
 ///   EMPTY ---------> PREPARING ---------------------------> COMPLETING
 ///     ^   <---------  ^   ^                                   |   |
-///       nobody is left|   |______ member change, or no sync __|   | leader's sync is committed
+///      no members left|   |______ member change, or no sync __|   | leader's sync is committed
 ///                     |______________ STABLE <____________________|
 ///                       member change
 /// ```
 ///
-/// Every state ends in DEAD when the shard moves away.
+/// Every state transitions to DEAD when the shard is unloaded.
 public enum GroupState {
     EMPTY("Empty"),
     PREPARING_REBALANCE("PreparingRebalance"),

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// JoinGroup.
+/// Handles JoinGroup.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupJoin; KIP-345 (static members), KIP-394
-/// (member id required), KIP-814 (a static leader comes back without a rebalance).
+/// (member ID required), KIP-814 (a static leader rejoins without a rebalance).
 public final class JoinGroup {
     private static final int MEMBER_ID_REQUIRED_SINCE = 4;
     private static final int SKIP_ASSIGNMENT_SINCE = 9;
@@ -28,7 +28,7 @@ public final class JoinGroup {
     private final Rebalances rebalances;
     private final Supplier<String> memberIdSuffix;
 
-    /// One join as it goes through the cases.
+    /// The context of one JoinGroup request.
     private record Join(
             ClientContext client,
             ClassicGroup group,
@@ -50,7 +50,7 @@ public final class JoinGroup {
         }
     }
 
-    /// @param memberIdSuffix a new unique text each time, the random part of member ids
+    /// @param memberIdSuffix supplies the random part of member IDs, unique on each call
     JoinGroup(
             GroupDirectory directory,
             ClassicGroupSettings settings,
@@ -62,7 +62,7 @@ public final class JoinGroup {
         this.memberIdSuffix = memberIdSuffix;
     }
 
-    /// @param future completed much later if the group's join phase has to end first
+    /// @param future may not be completed until the group's join phase ends
     public void join(
             ClientContext client,
             JoinGroupRequest request,
@@ -146,7 +146,7 @@ public final class JoinGroup {
         String instanceId = join.request().groupInstanceId();
         if (group.isPendingJoin(memberId)) {
             if (instanceId != null) {
-                // An id that was given to a dynamic member.
+                // Pending IDs are only issued to dynamic members.
                 join.refuse(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
             } else {
                 add(join, memberId);
@@ -162,7 +162,7 @@ public final class JoinGroup {
         boolean isUnchanged = member.joinOptions().protocols().equals(join.protocols());
         switch (group.state()) {
             case PREPARING_REBALANCE -> rejoin(join, member);
-            // With nothing new it has missed our answer: it gets it again.
+            // An unchanged request means that the member missed the response, so resend it.
             case COMPLETING_REBALANCE -> {
                 if (isUnchanged) {
                     join.result().complete(join.future(), Rebalances.joined(group, member, false));
@@ -170,8 +170,8 @@ public final class JoinGroup {
                     rejoin(join, member);
                 }
             }
-            // The leader joins when something outside of the group changed, as the partitions of a
-            // topic.
+            // The leader rejoins when something outside the group changes, such as a topic's
+            // partition count.
             case STABLE -> {
                 if (isUnchanged && !group.isLeader(memberId)) {
                     join.result().complete(join.future(), Rebalances.joined(group, member, false));
@@ -205,7 +205,7 @@ public final class JoinGroup {
     }
 
     private void rejoin(Join join, ClassicMember member) {
-        // A join that the same member sent before and gave up.
+        // Complete any earlier JoinGroup that this member abandoned.
         Rebalances.answerJoin(
                 join.group(),
                 member,
@@ -215,7 +215,7 @@ public final class JoinGroup {
         rebalances.advance(join.group(), join.result());
     }
 
-    /// A static member is back under a new id: whoever still uses the old one is fenced.
+    /// Handles a static member that rejoins under a new member ID, and fences the old ID.
     private void takeOver(Join join, ClassicMember old, String newMemberId) {
         ClassicGroup group = join.group();
         CoordinatorResult result = join.result();
@@ -236,14 +236,15 @@ public final class JoinGroup {
                     rebalances.prepare(group, result);
                 }
             }
-            // The leader may be assigning to the old id at this moment.
+            // The leader may be computing an assignment for the old member ID.
             case COMPLETING_REBALANCE -> rebalances.prepare(group, result);
             case PREPARING_REBALANCE -> rebalances.completeJoinIfAllCame(group, result);
             case EMPTY, DEAD -> join.refuse("", ErrorCode.UNKNOWN_MEMBER_ID);
         }
     }
 
-    /// Whether a static consumer returns with other topics, which its assignment does not cover.
+    /// Returns whether a static consumer rejoins with a different subscription, which its
+    /// assignment does not cover.
     private static boolean changesTopics(
             Join join, List<AssignmentProtocol> before, String protocol) {
         if (!ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(join.request().protocolType())) {
@@ -282,7 +283,8 @@ public final class JoinGroup {
                         Rebalances.answerJoin(
                                 group, member, Rebalances.joined(group, member, leads), next);
                     } else {
-                        // Told that the old id leads, it does not assign.
+                        // Reporting the old member ID as the leader keeps the client from computing
+                        // an assignment.
                         var response =
                                 Rebalances.joined(
                                         group, member.memberId(), new ArrayList<>(), false);
@@ -301,7 +303,7 @@ public final class JoinGroup {
                 result);
     }
 
-    /// Nobody is left to wait in a group that the log has refused.
+    /// Fails the pending joins and ends the sessions of a group whose record could not be written.
     static void dismissIfNotCommitted(ClassicGroup group, ErrorCode error, CoordinatorResult next) {
         if (error == ErrorCode.NONE) {
             return;
@@ -316,7 +318,8 @@ public final class JoinGroup {
         }
     }
 
-    /// The member that sends the request, or the static member that it replaces; null if it is new.
+    /// Returns the member that sent the request, or the static member that it replaces, or null for
+    /// a new member.
     private static @Nullable ClassicMember knownMember(
             ClassicGroup group, JoinGroupRequest request) {
         String instanceId = request.groupInstanceId();
@@ -325,8 +328,8 @@ public final class JoinGroup {
                 holder != null && request.memberId().isEmpty() ? holder : request.memberId());
     }
 
-    /// During the join phase those count who came, so that the last ones are left out when the
-    /// allowed size was lowered.
+    /// Returns whether the group can accept the member. During the join phase only members that
+    /// have rejoined count, so the last ones are rejected if the maximum size was lowered.
     private boolean hasRoom(ClassicGroup group, @Nullable ClassicMember member) {
         return switch (group.state()) {
             case EMPTY, DEAD -> true;

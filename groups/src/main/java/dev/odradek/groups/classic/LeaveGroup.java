@@ -8,7 +8,8 @@ import dev.odradek.wire.message.LeaveGroupRequest.MemberIdentity;
 import dev.odradek.wire.message.LeaveGroupResponse;
 import dev.odradek.wire.message.LeaveGroupResponse.MemberResponse;
 
-/// LeaveGroup: members go, or an administrator removes static members by their instance ids.
+/// Handles LeaveGroup, sent by departing members or by an administrator who removes static members
+/// by instance ID.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupLeave.
 public final class LeaveGroup {
@@ -20,7 +21,7 @@ public final class LeaveGroup {
         this.rebalances = rebalances;
     }
 
-    /// @param request with the members that leave, also of versions that have only one
+    /// @param request lists the departing members, even for versions that carry a single member ID
     public LeaveGroupResponse leave(LeaveGroupRequest request, CoordinatorResult result) {
         var response = new LeaveGroupResponse();
         ClassicGroup group =

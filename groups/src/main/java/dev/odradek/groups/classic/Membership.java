@@ -3,11 +3,11 @@ package dev.odradek.groups.classic;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a classic group, as it moves into a group of another protocol or back.
+/// A snapshot of a classic group member, used to convert a group to or from another type.
 ///
-/// @param instanceId of a static member, null of a dynamic one
-/// @param clientHost as Kafka words it: `/127.0.0.1`
-/// @param assignment opaque; not to be changed
+/// @param instanceId the instance ID of a static member, or null for a dynamic member
+/// @param clientHost in Kafka's format, such as `/127.0.0.1`
+/// @param assignment opaque bytes; must not be modified
 public record Membership(
         String memberId,
         @Nullable String instanceId,

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// How a group comes from one generation to the next.
+/// Moves a classic group from one generation to the next.
 ///
-/// Source: Kafka 4.3.1 GroupMetadataManager, the part of classic groups.
+/// Source: Kafka 4.3.1 GroupMetadataManager, the classic group methods.
 final class Rebalances {
     private final ClassicGroupSettings settings;
 
@@ -19,8 +19,8 @@ final class Rebalances {
         this.settings = settings;
     }
 
-    /// Something about the members changed: begins a rebalance, or ends the running one's join
-    /// phase when that was all it waited for.
+    /// Handles a membership change: starts a rebalance, or completes the join phase of the current
+    /// one if all members have now joined.
     void advance(ClassicGroup group, CoordinatorResult result) {
         if (group.state().mayBecome(GroupState.PREPARING_REBALANCE)) {
             prepare(group, result);
@@ -29,7 +29,7 @@ final class Rebalances {
         }
     }
 
-    /// Has everyone join again.
+    /// Starts a rebalance, which requires every member to rejoin.
     void prepare(ClassicGroup group, CoordinatorResult result) {
         if (group.isIn(GroupState.COMPLETING_REBALANCE)) {
             group.members().forEach(member -> member.assignment(ClassicMember.NO_ASSIGNMENT));
@@ -59,7 +59,7 @@ final class Rebalances {
         }
     }
 
-    /// The join phase has lasted long enough.
+    /// Handles the timeout of the join phase.
     void onJoinTimer(ClassicGroup group, CoordinatorResult result) {
         if (!group.isIn(GroupState.PREPARING_REBALANCE)) {
             return;
@@ -67,7 +67,7 @@ final class Rebalances {
         boolean isFirst = group.previousState() == GroupState.EMPTY;
         int remainingMs = group.initialRemainingMs();
         if (isFirst && group.newMemberAdded() && remainingMs != 0) {
-            // Members are still coming: wait once more, as far as the rebalance timeout lasts.
+            // Members are still joining, so extend the delay, up to the rebalance timeout.
             group.newMemberAdded(false);
             int delayMs = Math.min(settings.initialRebalanceDelayMs(), remainingMs);
             int leftMs = Math.max(remainingMs - group.initialDelayMs(), 0);
@@ -78,8 +78,8 @@ final class Rebalances {
         }
     }
 
-    /// Ends the join phase with those who came. Static members that did not stay in until their
-    /// session ends.
+    /// Completes the join phase with the members that have rejoined. Static members that have not
+    /// rejoined remain in the group until their sessions expire.
     void completeJoin(ClassicGroup group, CoordinatorResult result) {
         result.cancel(new ClassicTimer.Join(group.groupId()));
         group.initialWait(0, 0);
@@ -88,13 +88,13 @@ final class Rebalances {
                 tell(
                         group,
                         member,
-                        "it did not join again within " + group.rebalanceTimeoutMs() + " ms",
+                        "it did not rejoin within the rebalance timeout of " + group.rebalanceTimeoutMs() + " ms",
                         result);
                 drop(group, member, result);
             }
         }
         if (!group.electJoinedLeader() && group.size() > 0) {
-            // Nobody came: wait until sessions end.
+            // No member has rejoined. Wait for the sessions to expire.
             result.schedule(new ClassicTimer.Join(group.groupId()), group.rebalanceTimeoutMs());
             return;
         }
@@ -112,7 +112,7 @@ final class Rebalances {
         result.schedule(new ClassicTimer.Sync(group.groupId()), group.rebalanceTimeoutMs());
     }
 
-    /// Some members never asked for their share: they are out, and the others join again.
+    /// Removes the members that did not send SyncGroup in time and starts a rebalance.
     void onSyncTimer(ClassicGroup group, CoordinatorResult result) {
         boolean isSyncing =
                 group.isIn(GroupState.COMPLETING_REBALANCE) || group.isIn(GroupState.STABLE);
@@ -125,9 +125,7 @@ final class Rebalances {
                 tell(
                         group,
                         member,
-                        "it did not ask for its assignment within "
-                                + group.rebalanceTimeoutMs()
-                                + " ms",
+                        "it did not send SyncGroup within the rebalance timeout of " + group.rebalanceTimeoutMs() + " ms",
                         result);
                 drop(group, member, result);
             }
@@ -135,7 +133,8 @@ final class Rebalances {
         prepare(group, result);
     }
 
-    /// Nothing was heard of a member, or of one that has an id and never came with it.
+    /// Handles the session timeout of a member, or of a pending member that never joined with its
+    /// ID.
     void onSessionTimer(ClassicGroup group, String memberId, CoordinatorResult result) {
         if (group.isPendingJoin(memberId)) {
             group.remove(memberId);
@@ -149,7 +148,7 @@ final class Rebalances {
         tell(
                 group,
                 member,
-                "nothing was heard of it for " + member.joinOptions().sessionTimeoutMs() + " ms",
+                "no heartbeat within the session timeout of " + member.joinOptions().sessionTimeoutMs() + " ms",
                 result);
         drop(group, member, result);
         if (group.isIn(GroupState.STABLE) || group.isIn(GroupState.COMPLETING_REBALANCE)) {
@@ -162,17 +161,10 @@ final class Rebalances {
     private static void tell(
             ClassicGroup group, ClassicMember member, String reason, CoordinatorResult result) {
         result.tell(
-                "Group "
-                        + group.groupId()
-                        + " lost member "
-                        + member.memberId()
-                        + " at "
-                        + member.identity().clientHost()
-                        + ": "
-                        + reason);
+                "Member " + member.memberId() + " in group " + group.groupId() + " has failed and was removed (host " + member.identity().clientHost() + "): " + reason);
     }
 
-    /// Removes a member and answers whatever it waits for.
+    /// Removes a member and fails its pending requests.
     void drop(ClassicGroup group, ClassicMember member, CoordinatorResult result) {
         answerJoin(group, member, JoinGroup.refusal("", ErrorCode.UNKNOWN_MEMBER_ID), result);
         answerSync(
@@ -183,7 +175,7 @@ final class Rebalances {
         group.remove(member.memberId());
     }
 
-    /// Answers everyone who waits in SyncGroup: with the assignment, or with `error`.
+    /// Completes all pending SyncGroup requests with the assignment, or with `error`.
     void handOut(ClassicGroup group, ErrorCode error, CoordinatorResult result) {
         for (ClassicMember member : group.members()) {
             var response =
@@ -193,7 +185,8 @@ final class Rebalances {
                         .protocolName(group.protocolName());
             }
             if (answerSync(member, response, result)) {
-                // Its session may have run out meanwhile, without effect since it was kept waiting.
+                // The session timer may have fired, and been ignored, while the request was
+                // pending.
                 Sessions.extend(group, member, result);
             }
         }
@@ -222,7 +215,8 @@ final class Rebalances {
         return true;
     }
 
-    /// What a member of the current generation is told: all members if it leads, itself otherwise.
+    /// Builds the JoinGroup response for a member of the current generation. Only the leader
+    /// receives the member list.
     static JoinGroupResponse joined(
             ClassicGroup group, ClassicMember member, boolean skipAssignment) {
         return joined(

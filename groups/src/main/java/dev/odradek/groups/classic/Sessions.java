@@ -2,11 +2,11 @@ package dev.odradek.groups.classic;
 
 import dev.odradek.groups.shard.CoordinatorResult;
 
-/// Signs of life.
+/// Schedules and cancels the session timers of classic group members.
 final class Sessions {
     private Sessions() {}
 
-    /// The member has its session timeout from now on.
+    /// Restarts the member's session timeout.
     static void extend(ClassicGroup group, ClassicMember member, CoordinatorResult result) {
         extend(group, member.memberId(), member.joinOptions().sessionTimeoutMs(), result);
     }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What consumers say in their joins about the topics they read.
+/// Parses the subscribed topics from the JoinGroup metadata of consumers.
 final class Subscriptions {
     private Subscriptions() {}
 
-    /// The topics of one member under `protocol`; null if its subscription cannot be read.
+    /// Returns the topics of one member for `protocol`, or null if its subscription cannot be
+    /// parsed.
     static @Nullable Set<String> topics(List<AssignmentProtocol> protocols, String protocol) {
         return topics(
                 protocols.stream()
@@ -22,9 +23,9 @@ final class Subscriptions {
                         .toList());
     }
 
-    /// @param metadata of each member: version (int16), then the subscription; every version begins
-    ///   with the fields of version 0, which is all that is read here
-    /// @return null when one of them cannot be read
+    /// @param metadata one entry per member: a version (int16), then the subscription; only the
+    ///   fields of version 0, with which every version begins, are read
+    /// @return the subscribed topics, or null if any entry cannot be parsed
     static @Nullable Set<String> topics(List<byte[]> metadata) {
         var topics = new HashSet<String>();
         for (byte[] bytes : metadata) {

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// SyncGroup: the leader brings the assignment, everyone gets its share.
+/// Handles SyncGroup: the leader submits the assignment and each member receives its part.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupSync.
 public final class SyncGroup {
@@ -24,7 +24,7 @@ public final class SyncGroup {
         this.onRebalanced = onRebalanced;
     }
 
-    /// @param future of a follower is completed when the leader's assignment is committed
+    /// @param future for a follower, completed when the leader's assignment is committed
     public void sync(
             SyncGroupRequest request,
             ResponseFuture<SyncGroupResponse> future,
@@ -43,7 +43,7 @@ public final class SyncGroup {
             case PREPARING_REBALANCE, EMPTY, DEAD ->
                     result.complete(future, refusal(ErrorCode.REBALANCE_IN_PROGRESS));
             case COMPLETING_REBALANCE -> {
-                // A sync that the same member sent before and gave up.
+                // Complete any earlier SyncGroup that this member abandoned.
                 Rebalances.answerSync(member, refusal(ErrorCode.REBALANCE_IN_PROGRESS), result);
                 member.sync(future);
                 cameToSync(group, member, result);
@@ -53,7 +53,8 @@ public final class SyncGroup {
             }
             case STABLE -> {
                 cameToSync(group, member, result);
-                // Kafka forgets this, and may take a member for dead that has just got its share.
+                // Kafka omits this, so it can expire a member that has just received its
+                // assignment.
                 Sessions.extend(group, member, result);
                 result.complete(
                         future,
@@ -83,7 +84,7 @@ public final class SyncGroup {
             Map<String, byte[]> assignments,
             ErrorCode error,
             CoordinatorResult next) {
-        // Meanwhile the group may have gone on without this assignment.
+        // The group may have started another rebalance during the write.
         if (!group.isIn(GroupState.COMPLETING_REBALANCE) || group.generation() != generation) {
             return;
         }
@@ -128,7 +129,7 @@ public final class SyncGroup {
                 : ErrorCode.NONE;
     }
 
-    /// Both are known, and not the same.
+    /// Returns whether both values are non-null and different.
     private static boolean differs(@Nullable String asked, @Nullable String agreed) {
         return asked != null && agreed != null && !asked.equals(agreed);
     }

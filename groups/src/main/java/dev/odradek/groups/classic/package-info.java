@@ -1,6 +1,6 @@
-/// The classic group protocol: members join, one of them assigns, all learn their share by
-/// SyncGroup and keep it by heartbeats. What is assigned is opaque here, so consumers, Connect
-/// workers and schema registries are all alike.
+/// The classic group protocol: members join, the leader computes the assignment, and all members
+/// receive their part through SyncGroup and keep it by sending heartbeats. Assignments are opaque
+/// here, so consumers, Connect workers and schema registries are treated alike.
 ///
 /// Files: records of type 2 (GroupMetadata) in `__consumer_offsets`.
 ///

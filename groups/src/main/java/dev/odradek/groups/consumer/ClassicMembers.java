@@ -30,11 +30,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Members of a consumer group that speak the classic protocol. For each of them a rebalance is its
-/// own: a heartbeat tells it to join again, the join moves it on, and the sync brings its share. It
-/// never leads.
+/// Serves the members of a consumer group that use the classic protocol. Each such member
+/// rebalances independently: a heartbeat response makes it rejoin, JoinGroup reconciles it, and
+/// SyncGroup returns its assignment. It is never the leader.
 ///
-/// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupJoinToConsumerGroup and those beside it.
+/// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupJoinToConsumerGroup and related methods.
 public final class ClassicMembers {
     private static final int MEMBER_ID_REQUIRED_SINCE = 4;
 
@@ -63,9 +63,9 @@ public final class ClassicMembers {
         this.newMemberId = newMemberId;
     }
 
-    // JoinGroup.
+    // JoinGroup
 
-    /// @param q for a consumer group that has members
+    /// @param q a request for a consumer group that has members
     public void join(
             ClientContext client,
             JoinGroupRequest q,
@@ -127,8 +127,8 @@ public final class ClassicMembers {
                 : check(group, q.memberId(), q.groupInstanceId());
     }
 
-    /// Whether all members that speak the classic protocol could assign by it, should the group go
-    /// back to it.
+    /// Returns whether all classic members support the protocol, so that it can be used after a
+    /// downgrade.
     private static boolean isKnownToAll(ConsumerGroup group, String protocol) {
         for (ConsumerMember member : group.members()) {
             ClassicMemberMetadata classic = member.profile().classic();
@@ -162,13 +162,13 @@ public final class ClassicMembers {
 
         List<ConsumerMember> all = List.copyOf(group.members());
         if (holder != null && !holder.speaksClassic() && migration.isDowngradeDue(all)) {
-            // The last member of the new protocol was replaced by this one.
+            // This member replaced the last member that used the consumer protocol.
             GroupEpochs epochs = group.epochs();
             ConsumerMember member = member(group, memberId);
             if (epochs.assignment() >= epochs.group()) {
                 member = members.reconcile(group, member, subscriptionChanged, owned, view, result);
             }
-            // A stable classic group would never finish a reconciliation that is under way.
+            // A stable classic group would never finish a reconciliation that is in progress.
             boolean rebalances =
                     !group.members().stream()
                             .allMatch(each -> each.current().isReconciledTo(epochs.group()));
@@ -210,9 +210,9 @@ public final class ClassicMembers {
                 Migration.classicSide(q.sessionTimeoutMs(), protocols));
     }
 
-    // SyncGroup.
+    // SyncGroup
 
-    /// @param q for a consumer group that has members
+    /// @param q a request for a consumer group that has members
     public void sync(
             SyncGroupRequest q,
             ResponseFuture<SyncGroupResponse> future,
@@ -234,7 +234,8 @@ public final class ClassicMembers {
                             .errorCode(ErrorCode.INCONSISTENT_GROUP_PROTOCOL.code()));
             return;
         }
-        // One that has to give up partitions hears of them first, and joins again afterwards.
+        // A member that must revoke partitions first receives its reduced assignment, and rejoins
+        // afterwards.
         if (group.epochs().assignment() > member.epoch()
                 && member.current().state() != MemberState.UNREVOKED_PARTITIONS) {
             awaitJoin(group, member, result);
@@ -262,9 +263,9 @@ public final class ClassicMembers {
         return asked != null && !asked.equals(own);
     }
 
-    // Heartbeat.
+    // Heartbeat
 
-    /// @param q for a consumer group that has members
+    /// @param q a request for a consumer group that has members
     public HeartbeatResponse heartbeat(HeartbeatRequest q, CoordinatorResult result) {
         ConsumerGroup group = group(q.groupId());
         ErrorCode error = check(group, q.memberId(), q.groupInstanceId(), q.generationId());
@@ -281,8 +282,8 @@ public final class ClassicMembers {
         return new HeartbeatResponse().errorCode(error.code());
     }
 
-    /// There is a newer assignment, or the member has to give up partitions, or those that it waits
-    /// for have come free.
+    /// Returns whether there is a newer assignment, the member must revoke partitions, or the
+    /// partitions that it is waiting for have been released.
     private static boolean mustJoin(ConsumerGroup group, ConsumerMember member) {
         return member.epoch() < group.epochs().assignment()
                 || switch (member.current().state()) {
@@ -308,7 +309,8 @@ public final class ClassicMembers {
         return false;
     }
 
-    /// The member was told to join again, and has its rebalance timeout for that.
+    /// Gives a member that must rejoin its rebalance timeout to do so, unless the timer is already
+    /// running.
     private static void awaitJoin(
             ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
         if (group.toldToJoin().add(member.memberId())) {
@@ -318,15 +320,15 @@ public final class ClassicMembers {
         }
     }
 
-    // LeaveGroup.
+    // LeaveGroup
 
-    /// @param q for a consumer group that has members
+    /// @param q a request for a consumer group that has members
     public LeaveGroupResponse leave(LeaveGroupRequest q, CoordinatorResult result) {
         ConsumerGroup group = group(q.groupId());
         var response = new LeaveGroupResponse();
         Set<ConsumerMember> leaving = new LinkedHashSet<>();
         for (LeaveGroupRequest.MemberIdentity identity : q.members()) {
-            // An administrator knows instance ids only.
+            // An administrator identifies members by instance ID only.
             ConsumerMember member =
                     identity.memberId().isEmpty()
                             ? group.instance(identity.groupInstanceId())
@@ -351,7 +353,7 @@ public final class ClassicMembers {
         return response;
     }
 
-    // Who may.
+    // Member validation
 
     private static ErrorCode check(
             ConsumerGroup group, String memberId, @Nullable String instanceId, int generation) {

@@ -24,9 +24,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A consumer group as its records tell of it.
+/// The state of a consumer group, built from its records.
 ///
-/// Source of the answers: Kafka 4.3.1 ConsumerGroup.
+/// Source of the results: Kafka 4.3.1 ConsumerGroup.
 @OwnedBy("coordinator queue")
 public final class ConsumerGroup extends HeartbeatGroup {
 
@@ -37,28 +37,28 @@ public final class ConsumerGroup extends HeartbeatGroup {
     private final UndoMap<String, Map<Uuid, Set<Integer>>> targets;
     private final UndoMap<String, ResolvedRegex> regexes;
 
-    /// How many members subscribe by each regular expression, and by each topic's name.
+    /// Subscriber counts by regular expression and by topic name.
     private final UndoMap<String, Integer> membersByRegex;
 
     private final UndoMap<String, Integer> membersByTopic;
 
-    /// The epoch of the member that has a partition, be it to read or to give it up.
+    /// The epoch of the member that owns each partition, whether assigned or pending revocation.
     private final UndoMap<TopicPartitionId, Integer> owners;
 
     private final UndoValue<GroupEpochs> epochs;
 
-    /// Kafka before 4.1 left a record that is of no use any more.
+    /// Whether the log holds the obsolete partition metadata record written by Kafka before 4.1.
     private final UndoValue<Boolean> hasPartitionMetadata;
 
-    /// Members of the classic protocol that were told to join again and have not done so.
+    /// Classic members that were instructed to rejoin and have not done so yet.
     private final Set<String> toldToJoin = new HashSet<>();
 
-    /// Somebody looks for the topics of the regular expressions.
+    /// Whether the regular expressions are currently being resolved to topics.
     private boolean isResolving;
 
     private long searchesAgainAtMs;
 
-    /// @param resting told before the group changes
+    /// @param resting invalidated before every change to the group
     ConsumerGroup(String groupId, UndoLog undo, RestingMembers resting) {
         this.groupId = groupId;
         this.resting = resting;
@@ -73,9 +73,9 @@ public final class ConsumerGroup extends HeartbeatGroup {
         hasPartitionMetadata = new UndoValue<>(undo, false);
     }
 
-    // Members.
+    // Members
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     Collection<ConsumerMember> members() {
         return members.view().values();
     }
@@ -84,12 +84,12 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return memberId == null ? null : members.get(memberId);
     }
 
-    /// The static member that has the instance id; null when none has it.
+    /// Returns the static member with the instance ID, or null if there is no such member.
     @Nullable ConsumerMember instance(@Nullable String instanceId) {
         return instanceId == null ? null : member(memberIdByInstance.get(instanceId));
     }
 
-    /// Adds a member or takes the place of what was known of it.
+    /// Adds a member or replaces its previous state.
     void put(ConsumerMember member) {
         resting.wake(groupId);
         ConsumerMember before = members.put(member.memberId(), member);
@@ -115,7 +115,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    /// A member subscribes otherwise than before, has come or has gone.
+    /// Updates the subscriber counts when a member joins, leaves or changes its subscription.
     private void subscribed(@Nullable ConsumerMember before, @Nullable ConsumerMember now) {
         Set<String> topicsBefore = before == null ? Set.of() : before.profile().topics();
         Set<String> topics = now == null ? Set.of() : now.profile().topics();
@@ -173,12 +173,12 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return owners.contains(partition);
     }
 
-    /// Members of the classic protocol that were told to join again; the caller changes it.
+    /// Returns the mutable set of classic members that were instructed to rejoin.
     Set<String> toldToJoin() {
         return toldToJoin;
     }
 
-    // Epochs and assignments.
+    // Epochs and assignments
 
     GroupEpochs epochs() {
         return epochs.get();
@@ -189,12 +189,12 @@ public final class ConsumerGroup extends HeartbeatGroup {
         epochs.set(newEpochs);
     }
 
-    /// What the target assignment gives a member; null when it does not know the member.
+    /// Returns the member's target assignment, or null if the member has none.
     @Nullable Map<Uuid, Set<Integer>> target(String memberId) {
         return targets.get(memberId);
     }
 
-    /// @param partitions null when the target assignment does not know the member any more
+    /// @param partitions null to remove the member from the target assignment
     void target(String memberId, @Nullable Map<Uuid, Set<Integer>> partitions) {
         resting.wake(groupId);
         if (partitions == null) {
@@ -204,8 +204,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    /// Whether nothing is to be done before a member or a topic changes. Topics of regular
-    /// expressions are looked for again and again.
+    /// Returns whether the group has no work to do until a member or a topic changes. Never true
+    /// with regex subscriptions, which are resolved periodically.
     boolean isAtRest() {
         return epochs().group() == epochs().assignment() && membersByRegex.isEmpty();
     }
@@ -218,14 +218,14 @@ public final class ConsumerGroup extends HeartbeatGroup {
         hasPartitionMetadata.set(value);
     }
 
-    // What members read.
+    // Subscriptions
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     Map<String, ResolvedRegex> regexes() {
         return regexes.view();
     }
 
-    /// @param resolved null when nobody subscribes by it any more
+    /// @param resolved null if no member subscribes with the expression any more
     void regex(String regex, @Nullable ResolvedRegex resolved) {
         resting.wake(groupId);
         if (resolved == null) {
@@ -240,13 +240,14 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return count == null ? 0 : count;
     }
 
-    /// The regular expressions that members subscribe by; a view, not to be held across a change.
+    /// Returns the subscribed regular expressions as a live view, which must not be held across a
+    /// change.
     Set<String> subscribedRegexes() {
         return membersByRegex.view().keySet();
     }
 
-    /// The topics that a member names, and those of its regular expression as far as they are
-    /// known.
+    /// Returns the topics that a member subscribes to by name, plus those that its regular
+    /// expression has been resolved to.
     Set<String> topicsOf(ConsumerMember member) {
         MemberProfile profile = member.profile();
         ResolvedRegex resolved = profile.regex() == null ? null : regexes.get(profile.regex());
@@ -261,7 +262,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return both;
     }
 
-    /// All that members read.
+    /// Returns the subscribed topics of all members.
     Set<String> topics() {
         var topics = new HashSet<>(membersByTopic.view().keySet());
         regexes().values().forEach(resolved -> topics.addAll(resolved.topics()));
@@ -276,7 +277,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         isResolving = value;
     }
 
-    /// Before that nobody looks for topics, since the last search came to nothing.
+    /// Returns the earliest time of the next regex resolution, after the last one failed.
     long searchesAgainAtMs() {
         return searchesAgainAtMs;
     }
@@ -290,7 +291,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return epochs().metadataHash();
     }
 
-    // As any group.
+    // Group interface
 
     @Override
     public String groupId() {
@@ -339,7 +340,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return OffsetChecks.checkCommit(this, who, member(who.memberId()));
     }
 
-    /// A member that has not heard of its newest epoch may commit for what it has had since.
+    /// A member with a stale epoch may still commit for a partition that it has owned since that
+    /// epoch.
     @Override
     public ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
         ConsumerMember member = member(who.memberId());

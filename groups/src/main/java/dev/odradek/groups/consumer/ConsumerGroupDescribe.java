@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// ConsumerGroupDescribe.
+/// Handles ConsumerGroupDescribe.
 ///
 /// Source: Kafka 4.3.1 ConsumerGroup.asDescribedGroup.
 public final class ConsumerGroupDescribe {
@@ -68,7 +68,7 @@ public final class ConsumerGroupDescribe {
             ConsumerGroup group, ConsumerMember member, TopicsView view) {
         MemberProfile profile = member.profile();
         CurrentAssignment current = member.current();
-        // What it gives up is its own until it has done so.
+        // Partitions pending revocation still belong to the member.
         Set<TopicPartitionId> assigned = new TreeSet<>(current.assigned().keySet());
         assigned.addAll(current.revoking().keySet());
         List<TopicPartitionId> target = TopicPartitionId.all(group.target(member.memberId()));

@@ -25,7 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// ConsumerGroupHeartbeat: a member joins, reports, or leaves, and hears what it is to have.
+/// Handles ConsumerGroupHeartbeat, with which a member joins, reports its state or leaves, and
+/// receives its assignment.
 ///
 /// Source of checks, errors and messages: Kafka 4.3.1 GroupCoordinatorService,
 /// GroupMetadataManager.consumerGroupHeartbeat.
@@ -65,9 +66,9 @@ public final class ConsumerGroupHeartbeat {
         this.newMemberId = newMemberId;
     }
 
-    /// Finds what is wrong with a request whoever coordinates it.
+    /// Performs the validation that needs no coordinator state.
     ///
-    /// @return the rejection; null when the coordinator may decide
+    /// @return the error response, or null if the request is valid
     public static @Nullable ConsumerGroupHeartbeatResponse checkRequest(
             ConsumerGroupHeartbeatRequest request, int apiVersion, List<Assignor> assignors) {
         String fault = fault(request, apiVersion);
@@ -125,7 +126,7 @@ public final class ConsumerGroupHeartbeat {
         return text != null && text.isBlank();
     }
 
-    /// @param q that [#checkRequest] has nothing against
+    /// @param q a request that passed [#checkRequest]
     public ConsumerGroupHeartbeatResponse heartbeat(
             ClientContext client, ConsumerGroupHeartbeatRequest q, CoordinatorResult result) {
         Group known = directory.get(q.groupId());
@@ -143,7 +144,7 @@ public final class ConsumerGroupHeartbeat {
                 .errorMessage(rejection.message());
     }
 
-    // Who may.
+    // Member validation
 
     private @Nullable HeartbeatError check(@Nullable Group known, ConsumerGroupHeartbeatRequest q) {
         boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
@@ -240,7 +241,7 @@ public final class ConsumerGroupHeartbeat {
                             + " its partitions and rejoin.");
         }
         int received = q.memberEpoch();
-        // The response with the newest epoch may have been lost.
+        // The response that carried the latest epoch may have been lost.
         boolean missedOne =
                 received == current.previousEpoch()
                         && owned != null
@@ -269,7 +270,7 @@ public final class ConsumerGroupHeartbeat {
                                 + ".");
     }
 
-    // Members that stay.
+    // Joins and regular heartbeats
 
     private ConsumerGroupHeartbeatResponse report(
             ClientContext client,
@@ -303,7 +304,7 @@ public final class ConsumerGroupHeartbeat {
 
         ConsumerGroupHeartbeatResponse response =
                 RestingMembers.response(memberId, updated.epoch(), settings.of(q.groupId()));
-        // A member that tells everything wants to hear everything.
+        // A full request gets a full response.
         boolean isFull =
                 q.rebalanceTimeoutMs() != UNCHANGED
                         && (q.subscribedTopicNames() != null || q.subscribedTopicRegex() != null)
@@ -314,7 +315,8 @@ public final class ConsumerGroupHeartbeat {
                 : response;
     }
 
-    /// When what the group has written is committed, and the member is still as it is now.
+    /// Enables the heartbeat fast path for the member once the group's records are committed,
+    /// provided that the member has not changed.
     private void letRest(
             ConsumerGroup group,
             ConsumerMember member,
@@ -329,7 +331,7 @@ public final class ConsumerGroupHeartbeat {
         });
     }
 
-    /// The group, made from what was there if need be.
+    /// Returns the consumer group, creating it or converting a classic group if necessary.
     private ConsumerGroup enter(
             String groupId, @Nullable Group known, TopicsView view, CoordinatorResult result) {
         if (known instanceof ClassicGroup classic) {
@@ -355,7 +357,7 @@ public final class ConsumerGroupHeartbeat {
         return member == null ? ConsumerMember.unknown(memberId) : member;
     }
 
-    /// What the member says now, and for the rest what it said before.
+    /// Merges the fields that the request sets into the member's previous profile.
     private static MemberProfile profile(
             MemberProfile before, ClientContext client, ConsumerGroupHeartbeatRequest q) {
         List<String> names = q.subscribedTopicNames();
@@ -399,7 +401,7 @@ public final class ConsumerGroupHeartbeat {
         return assignment;
     }
 
-    // Members that go.
+    // Leaving the group
 
     private static @Nullable HeartbeatError checkLeave(
             @Nullable Group known, ConsumerGroupHeartbeatRequest q) {

@@ -5,13 +5,13 @@ import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import java.util.List;
 import java.util.function.Function;
 
-/// What the broker's settings say about consumer groups.
+/// The broker settings that apply to consumer groups.
 ///
 /// @param maxSize `group.consumer.max.size`
-/// @param assignors `group.consumer.assignors`; the first is used where members want none
+/// @param assignors `group.consumer.assignors`; the first is the default if no member requests one
 /// @param migrationPolicy `group.consumer.migration.policy`
 /// @param regexRefreshMs `group.consumer.regex.refresh.interval.ms`
-/// @param ofGroup what may differ from group to group; asked again each time
+/// @param ofGroup the settings that can be overridden per group; called on each use
 public record ConsumerGroupSettings(
         int maxSize,
         List<Assignor> assignors,
@@ -23,7 +23,7 @@ public record ConsumerGroupSettings(
         return ofGroup.apply(groupId);
     }
 
-    /// A member of the classic protocol chooses its own session timeout.
+    /// Returns the member's session timeout. A classic member chooses its own.
     int sessionTimeoutMs(ConsumerGroup group, ConsumerMember member) {
         var classic = member.profile().classic();
         return classic == null

@@ -22,7 +22,7 @@ import dev.odradek.wire.coordinator.ConsumerGroupTargetAssignmentMetadataValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The consumer groups of a shard, and what records do to them.
+/// Holds the consumer groups of a shard and applies records to them.
 @OwnedBy("coordinator queue")
 final class ConsumerGroupStore {
     private final GroupDirectory directory;
@@ -35,12 +35,12 @@ final class ConsumerGroupStore {
         this.resting = resting;
     }
 
-    /// @return null when there is none, or a group of another type
+    /// @return the group, or null if it does not exist or has another type
     @Nullable ConsumerGroup get(String groupId) {
         return directory.get(groupId) instanceof ConsumerGroup group ? group : null;
     }
 
-    /// As [#get], or a new group in the place of what was there.
+    /// Like [#get], but creates the group if necessary, replacing any group of another type.
     ConsumerGroup getOrCreate(String groupId) {
         ConsumerGroup known = get(groupId);
         if (known != null) {
@@ -51,7 +51,7 @@ final class ConsumerGroupStore {
         return group;
     }
 
-    /// Writes a record, and lets it take effect at once.
+    /// Appends a record and applies it immediately.
     void write(CoordinatorRecord record, CoordinatorResult result) {
         replay(record);
         result.appendWithoutReplay(record);
@@ -61,7 +61,7 @@ final class ConsumerGroupStore {
         records.forEach(record -> write(record, result));
     }
 
-    /// @return false when the record is of another kind
+    /// @return false if the record is not a consumer group record
     boolean replay(CoordinatorRecord record) {
         Message value = record.value();
         switch (record.key()) {
@@ -109,7 +109,7 @@ final class ConsumerGroupStore {
                 }
             }
             case ConsumerGroupCurrentMemberAssignmentKey key -> {
-                // It may stand before the member's other record, once the log is compacted.
+                // After compaction, this record may precede the member's metadata record.
                 if (value instanceof ConsumerGroupCurrentMemberAssignmentValue v) {
                     ConsumerGroup group = getOrCreate(key.groupId());
                     group.put(known(group, key.memberId()).with(ConsumerRecords.current(v)));
@@ -135,7 +135,7 @@ final class ConsumerGroupStore {
         return true;
     }
 
-    /// A tombstone makes no group.
+    /// Returns the group that a record applies to. A tombstone does not create a group.
     private @Nullable ConsumerGroup groupFor(String groupId, @Nullable Message value) {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }

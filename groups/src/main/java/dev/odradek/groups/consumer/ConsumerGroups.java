@@ -14,12 +14,13 @@ import dev.odradek.groups.shard.UndoLog;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The consumer groups of a shard: a class for each API, and what records and timers mean.
+/// The consumer groups of a shard. Handles record replay and timers, and has one delegate for each
+/// API.
 @OwnedBy("coordinator queue")
 public final class ConsumerGroups {
-    /// What consumer groups ask of the rest of the node.
+    /// The services of the node that consumer groups depend on.
     ///
-    /// @param topics the newest metadata, each time
+    /// @param topics supplies the latest topic metadata on each call
     public record Surroundings(Supplier<TopicsView> topics, RegexResolver regexResolver) {}
 
     private final GroupDirectory directory;
@@ -30,10 +31,10 @@ public final class ConsumerGroups {
     private final ConsumerGroupDescribe describe;
     private final ClassicMembers classicMembers;
 
-    /// @param classicSizeMax the most members of a classic group
-    /// @param reentry for what is looked up beside the coordinator
-    /// @param newMemberId a new unique text each time
-    /// @param onRebalance told when members have partitions assigned anew
+    /// @param classicSizeMax the maximum size of a classic group
+    /// @param reentry brings the results of asynchronous lookups back into the shard
+    /// @param newMemberId supplies a unique ID on each call
+    /// @param onRebalance called when a group rebalances
     public ConsumerGroups(
             GroupDirectory directory,
             UndoLog undo,
@@ -93,24 +94,25 @@ public final class ConsumerGroups {
         return classicMembers;
     }
 
-    /// Whether requests of the classic protocol for this group are for [#classicMembers].
+    /// Returns whether this is a non-empty consumer group, whose classic protocol requests go to
+    /// [#classicMembers].
     public boolean hasMembers(String groupId) {
         return store.get(groupId) instanceof ConsumerGroup group && !group.isEmpty();
     }
 
-    /// Whether there is a consumer group of that id, without members.
+    /// Returns whether this is a consumer group without members.
     public boolean isEmpty(String groupId) {
         return store.get(groupId) instanceof ConsumerGroup group && group.isEmpty();
     }
 
-    /// Makes room for a classic group. The offsets stay.
+    /// Deletes the group so that a classic group can replace it. Committed offsets are kept.
     ///
-    /// @param groupId of an empty consumer group
+    /// @param groupId the ID of an empty consumer group
     public void giveWay(String groupId, CoordinatorResult result) {
         store.write(store.getOrCreate(groupId).tombstones(), result);
     }
 
-    /// @return false when the record is of another kind
+    /// @return false if the record is not a consumer group record
     public boolean replay(CoordinatorRecord record) {
         return store.replay(record);
     }

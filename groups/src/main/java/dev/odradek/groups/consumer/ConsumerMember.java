@@ -43,8 +43,8 @@ record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment 
         return profile.rebalanceTimeoutMs();
     }
 
-    /// A classic member is asked to rejoin instead, and a static member that has left temporarily
-    /// has only its session timeout.
+    /// Returns whether the revocation timeout applies. A classic member must rejoin instead, and a
+    /// static member that has left temporarily has only its session timeout.
     @Override
     public boolean isRevoking() {
         return current.state() == MemberState.UNREVOKED_PARTITIONS

@@ -26,13 +26,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Consumer groups as records of `__consumer_offsets`, and back.
+/// Converts between consumer groups and records of `__consumer_offsets`.
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers.
 final class ConsumerRecords {
     private ConsumerRecords() {}
 
-    // The group.
+    // Group
 
     static CoordinatorRecord groupEpoch(String groupId, int epoch, long metadataHash) {
         return record(
@@ -53,7 +53,7 @@ final class ConsumerRecords {
                 new ConsumerGroupPartitionMetadataKey().groupId(groupId));
     }
 
-    /// All that make the log forget the group, members first.
+    /// Returns the tombstones that delete the group, members first.
     static List<CoordinatorRecord> tombstones(ConsumerGroup group) {
         String groupId = group.groupId();
         var tombstones = new ArrayList<CoordinatorRecord>();
@@ -70,7 +70,7 @@ final class ConsumerRecords {
         return tombstones;
     }
 
-    // Members.
+    // Members
 
     static CoordinatorRecord profile(String groupId, ConsumerMember member) {
         MemberProfile profile = member.profile();
@@ -138,7 +138,7 @@ final class ConsumerRecords {
                         new ConsumerGroupMemberMetadataKey().groupId(groupId).memberId(memberId)));
     }
 
-    // What members are to have.
+    // Target assignments
 
     static CoordinatorRecord target(
             String groupId, String memberId, Map<Uuid, Set<Integer>> partitions) {
@@ -157,7 +157,7 @@ final class ConsumerRecords {
                 value);
     }
 
-    /// In hash tables, as the assignors want them.
+    /// Returns the target assignment in hash tables, whose iteration order the assignors depend on.
     static Map<Uuid, Set<Integer>> target(ConsumerGroupTargetAssignmentMemberValue value) {
         var target = new HashMap<Uuid, Set<Integer>>();
         value.topicPartitions()
@@ -165,7 +165,7 @@ final class ConsumerRecords {
         return Collections.unmodifiableMap(target);
     }
 
-    // Regular expressions.
+    // Regular expressions
 
     static CoordinatorRecord regex(String groupId, String regex, ResolvedRegex resolved) {
         return record(
@@ -212,7 +212,7 @@ final class ConsumerRecords {
         return new ArrayList<>(topics.values());
     }
 
-    /// @param memberEpoch stands for the epochs that Kafka before 4.3 did not write
+    /// @param memberEpoch the fallback for assignment epochs, which Kafka before 4.3 did not write
     private static Map<TopicPartitionId, Integer> epochs(
             List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> topics,
             int memberEpoch) {

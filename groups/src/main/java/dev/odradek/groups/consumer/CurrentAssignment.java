@@ -4,13 +4,16 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a member has.
+/// The current assignment of a member.
 ///
-/// @param epoch of the target assignment that it has come to;
-///   [dev.odradek.groups.heartbeat.MemberEpochs#LEAVING_TEMPORARILY] while a static member is away
-/// @param previousEpoch before that: it may not have heard of the newest yet
-/// @param assigned partitions that it may read, with the epoch in which it got each
-/// @param revoking partitions that it has been told to give up, with the same
+/// @param epoch the target assignment epoch that the member has reached;
+///   [dev.odradek.groups.heartbeat.MemberEpochs#LEAVING_TEMPORARILY] while a static member has left
+///   temporarily
+/// @param previousEpoch the member's previous epoch, kept because it may not have received the
+///   latest one yet
+/// @param assigned the partitions that the member may consume, with the epoch in which each was
+///   assigned
+/// @param revoking the partitions pending revocation, with the epoch in which each was assigned
 record CurrentAssignment(
         int epoch,
         int previousEpoch,

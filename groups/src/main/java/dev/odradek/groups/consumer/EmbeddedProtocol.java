@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What consumers of the classic protocol say to each other inside of JoinGroup and SyncGroup.
+/// The consumer protocol that classic members embed in JoinGroup and SyncGroup.
 ///
 /// ```
 /// version (int16), subscription or assignment in that version
@@ -30,7 +30,7 @@ public final class EmbeddedProtocol {
         M read(MessageReader reader, short version);
     }
 
-    /// @return null when the bytes are none
+    /// @return the subscription, or null if the bytes are malformed
     static @Nullable ConsumerProtocolSubscription subscription(byte[] bytes) {
         return read(
                 bytes,
@@ -38,7 +38,7 @@ public final class EmbeddedProtocol {
                 ConsumerProtocolSubscription::read);
     }
 
-    /// @return null when the bytes are none
+    /// @return the assignment, or null if the bytes are malformed
     public static @Nullable ConsumerProtocolAssignment assignment(byte[] bytes) {
         return read(
                 bytes,
@@ -56,14 +56,14 @@ public final class EmbeddedProtocol {
             return null;
         }
         try {
-            // Later versions only add to the end.
+            // Later versions only append fields.
             return read.read(new MessageReader(buffer), (short) Math.min(version, highestVersion));
         } catch (MalformedMessageException _) {
             return null;
         }
     }
 
-    /// The partitions of a subscription or an assignment whose topics exist.
+    /// Returns the owned partitions of a subscription, omitting topics that do not exist.
     static Set<TopicPartitionId> owned(
             ConsumerProtocolSubscription subscription, TopicsView topics) {
         var owned = new HashSet<TopicPartitionId>();
@@ -79,7 +79,8 @@ public final class EmbeddedProtocol {
         return owned;
     }
 
-    /// @param subscription the member's own, for the version that it understands
+    /// @param subscription the member's subscription, whose version determines the version of the
+    ///   assignment
     static byte[] assignment(
             Collection<TopicPartitionId> partitions, byte[] subscription, TopicsView topics) {
         var byName = new TreeMap<String, ConsumerProtocolAssignment.TopicPartition>();

@@ -4,16 +4,15 @@ import dev.odradek.wire.coordinator.ConsumerGroupMemberMetadataValue.ClassicMemb
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a member says of itself.
+/// The metadata that a member reports about itself.
 ///
-/// @param instanceId of a static member, null of a dynamic one
-/// @param clientHost as Kafka words it: `/127.0.0.1`
-/// @param rebalanceTimeoutMs how long it may take to give up partitions; -1 when unknown
-/// @param topics that it names
-/// @param regex of the topics that it reads besides; empty or null for none
-/// @param serverAssignor that it wants, null for whichever
-/// @param classic what a member brought that speaks the classic protocol, null of others; not to be
-///   changed
+/// @param instanceId the instance ID of a static member, or null for a dynamic member
+/// @param clientHost in Kafka's format, such as `/127.0.0.1`
+/// @param rebalanceTimeoutMs how long the member may take to revoke partitions, or -1 if unknown
+/// @param topics the topics subscribed to by name
+/// @param regex the regular expression for further topics; empty or null for none
+/// @param serverAssignor the requested assignor, or null for no preference
+/// @param classic the metadata of a classic member, or null for other members; must not be modified
 record MemberProfile(
         @Nullable String instanceId,
         @Nullable String rackId,
@@ -24,7 +23,7 @@ record MemberProfile(
         @Nullable String regex,
         @Nullable String serverAssignor,
         @Nullable ClassicMemberMetadata classic) {
-    /// Of a member that has not said anything yet.
+    /// The profile of a member that has not reported anything yet.
     static final MemberProfile UNKNOWN =
             new MemberProfile(null, null, "", "", -1, Set.of(), "", null, null);
 

@@ -1,22 +1,22 @@
 package dev.odradek.groups.consumer;
 
-/// Where a member is on its way to the target assignment.
+/// The state of a member's reconciliation with the target assignment.
 ///
 /// ```
-///          new target, it has to give up partitions
+///          new target, must revoke partitions
 ///   STABLE ----------------------------------------> UNREVOKED_PARTITIONS
 ///     ^  \                                             |
-///     |   \ new target, others still have partitions   | it has given them up
+///     |   \ new target, others still own partitions    | revocation acknowledged
 ///     |    v                                           v
 ///     +-- UNRELEASED_PARTITIONS <----------------------+--> STABLE
 /// ```
 ///
-/// Source: Kafka 4.3.1 MemberState, also of the codes.
+/// Source of the states and their codes: Kafka 4.3.1 MemberState.
 enum MemberState {
     STABLE(0),
     UNREVOKED_PARTITIONS(1),
     UNRELEASED_PARTITIONS(2),
-    /// A later release wrote it.
+    /// A state written by a later release.
     UNKNOWN(127);
 
     private final byte code;

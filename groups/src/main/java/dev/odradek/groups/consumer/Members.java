@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What happens to members whatever protocol they speak: they say what they want, move towards the
-/// target assignment, and go.
+/// Member operations common to both protocols: updating metadata, reconciling with the target
+/// assignment, and leaving.
 final class Members {
     private final ConsumerGroupStore store;
     private final ConsumerGroupSettings settings;
@@ -44,7 +44,8 @@ final class Members {
         this.onRebalance = onRebalance;
     }
 
-    /// A static member is back under a new id, and has at once what it had.
+    /// Replaces a static member that rejoins under a new member ID. The new member inherits the old
+    /// one's assignment immediately.
     ConsumerMember replace(
             ConsumerGroup group, ConsumerMember old, String newMemberId, CoordinatorResult result) {
         String groupId = group.groupId();
@@ -56,7 +57,7 @@ final class Members {
                         old.profile(),
                         new CurrentAssignment(
                                 0, 0, current.state(), current.assigned(), current.revoking()));
-        // The old one's timers find nobody; they are needed should this not reach the log.
+        // Keep the old member's timers: they do nothing now, but are needed if the write fails.
         store.write(ConsumerRecords.withoutMember(groupId, old.memberId()), result);
         store.write(ConsumerRecords.profile(groupId, member), result);
         store.write(
@@ -66,7 +67,7 @@ final class Members {
         return member;
     }
 
-    /// A static member goes away for a while: what it has stays its own.
+    /// Marks a static member as having left temporarily. It keeps its assignment.
     void leaveForNow(ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
         CurrentAssignment current = member.current();
         var assigned = new HashMap<>(current.assigned());
@@ -84,9 +85,9 @@ final class Members {
                 result);
     }
 
-    /// Takes in what a member says of itself, a new one too.
+    /// Applies the metadata that a new or existing member reports.
     ///
-    /// @return whether it reads other topics than before
+    /// @return whether the member's subscription changed
     boolean update(
             ConsumerGroup group,
             ConsumerMember before,
@@ -108,7 +109,7 @@ final class Members {
         if (regexChanged) {
             regexes.dropUnused(group, result);
         }
-        // Until its topics are known, a new regular expression changes nothing.
+        // A new regular expression has no effect until it is resolved.
         boolean isResolved =
                 profile.hasRegex()
                         ? group.regexes().containsKey(profile.regex())
@@ -121,8 +122,8 @@ final class Members {
         return topicsChanged || regexChanged;
     }
 
-    /// Brings the group epoch and the target assignment up to date in a group where only classic
-    /// members send heartbeats. Elsewhere the heartbeats of the consumer protocol do this.
+    /// Updates the group epoch and the target assignment of a group in which only classic members
+    /// send heartbeats. In other groups, consumer protocol heartbeats do this.
     void assignForClassicMembers(ConsumerGroup group, CoordinatorResult result) {
         TopicsView view = topics.get();
         boolean isChecked = group.isChecked(view.contentVersion());
@@ -141,10 +142,10 @@ final class Members {
         return !member.speaksClassic() && member.epoch() != MemberEpochs.LEAVING_TEMPORARILY;
     }
 
-    /// Moves a member one step towards the target assignment.
+    /// Moves a member one step toward the target assignment.
     ///
-    /// @param owned what it says that it has; null when it says nothing
-    /// @return the member as it is then
+    /// @param owned the partitions that the member reports as owned, or null if not reported
+    /// @return the updated member
     ConsumerMember reconcile(
             ConsumerGroup group,
             ConsumerMember member,
@@ -166,7 +167,8 @@ final class Members {
         return moved;
     }
 
-    /// Members are gone, or taken for it; who stays gets what they had.
+    /// Removes members that left or timed out. Their partitions are reassigned to the remaining
+    /// members.
     void remove(ConsumerGroup group, Set<ConsumerMember> leaving, CoordinatorResult result) {
         if (leaving.isEmpty()) {
             return;
@@ -197,7 +199,8 @@ final class Members {
         }
     }
 
-    /// The decision ends timers: they begin anew should it not reach the log.
+    /// Restarts the members' timers, which the current operation cancels, if its records are not
+    /// committed.
     void awaitAgainUnlessCommitted(String groupId, CoordinatorResult result) {
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {

@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Groups change their protocol while they have members. The first member of the new protocol makes
-/// a classic group a consumer group, which serves the others in their protocol; when the last one
-/// has left, it becomes a classic group again.
+/// Converts groups between protocols while they have members. The first consumer protocol member
+/// upgrades a classic group to a consumer group, which keeps serving the classic members. When the
+/// last consumer protocol member leaves, the group is downgraded to a classic group.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.convertToConsumerGroup and convertToClassicGroup.
 final class Migration {
@@ -36,7 +36,7 @@ final class Migration {
     private final int classicSizeMax;
     private final ClassicProtocol classic;
 
-    /// @param classicSizeMax the most members of a classic group
+    /// @param classicSizeMax the maximum size of a classic group
     Migration(
             ConsumerGroupStore store,
             ConsumerGroupSettings settings,
@@ -48,9 +48,9 @@ final class Migration {
         this.classic = classic;
     }
 
-    // To the new protocol.
+    // Upgrade
 
-    /// @return null when the group can become a consumer group
+    /// @return the error, or null if the group can be upgraded to a consumer group
     @Nullable HeartbeatError checkUpgrade(ClassicGroup group) {
         String stem = "Cannot upgrade classic group " + group.groupId() + " to consumer group ";
         String reason = null;
@@ -86,8 +86,8 @@ final class Migration {
                 : null;
     }
 
-    /// A consumer group has one owner for each partition, and Apache Kafka reads no records of
-    /// others.
+    /// Returns whether any partition is assigned to several members. A consumer group has one owner
+    /// per partition, and Apache Kafka cannot load records that violate this.
     private static boolean sharesPartitions(List<Membership> members) {
         Map<String, Set<Integer>> taken = new HashMap<>();
         for (Membership member : members) {
@@ -108,9 +108,10 @@ final class Migration {
         return false;
     }
 
-    /// Everyone keeps what the last generation gave it, and speaks the classic protocol on.
+    /// Upgrades a classic group. Its members keep their assignments and continue to use the classic
+    /// protocol.
     ///
-    /// @param from that [#checkUpgrade] has nothing against
+    /// @param from a group that passed [#checkUpgrade]
     ConsumerGroup upgrade(ClassicGroup from, TopicsView topics, CoordinatorResult result) {
         String groupId = from.groupId();
         int epoch = from.generation();
@@ -195,7 +196,8 @@ final class Migration {
         return null;
     }
 
-    /// A member that has never synced has nothing.
+    /// Returns the member's assignment, which is empty if it has never synced, or null if
+    /// malformed.
     private static @Nullable ConsumerProtocolAssignment assignment(Membership member) {
         return member.assignment().length == 0
                 ? new ConsumerProtocolAssignment()
@@ -218,9 +220,9 @@ final class Migration {
         return assigned;
     }
 
-    // Back to the classic protocol.
+    // Downgrade
 
-    /// Whether the group is to be a classic one, should these be all its members.
+    /// Returns whether a group with exactly these members should be downgraded to a classic group.
     boolean isDowngradeDue(List<ConsumerMember> members) {
         return !members.isEmpty()
                 && members.stream().allMatch(ConsumerMember::speaksClassic)
@@ -228,9 +230,9 @@ final class Migration {
                 && members.size() <= classicSizeMax;
     }
 
-    /// @param members who stay
-    /// @param rebalances whether they have to join again, since what they have is not what they are
-    ///   to have
+    /// @param members the remaining members
+    /// @param rebalances whether the members must rejoin because their current assignments differ
+    ///   from the target
     void downgrade(
             ConsumerGroup from,
             List<ConsumerMember> members,
@@ -252,7 +254,8 @@ final class Migration {
         classic.takeFromAnother(from.groupId(), generation, memberships, held, rebalances, result);
     }
 
-    /// What a member reads until it joins again, which is not what it was to have.
+    /// Returns the partitions that the member owns until it rejoins, as opposed to its target
+    /// assignment.
     private static byte[] held(ConsumerMember member, Membership membership, TopicsView topics) {
         CurrentAssignment current = member.current();
         var partitions = new HashSet<>(current.assigned().keySet());

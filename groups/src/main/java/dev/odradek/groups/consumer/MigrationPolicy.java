@@ -2,12 +2,12 @@ package dev.odradek.groups.consumer;
 
 import java.util.Locale;
 
-/// Whether groups change their protocol while they have members. Source: KIP-848.
+/// Controls whether groups can change protocol while they have members. Source: KIP-848.
 public enum MigrationPolicy {
     DISABLED(false, false),
-    /// From classic to consumer, when the first member of the new protocol comes.
+    /// Allows classic to consumer, when the first consumer protocol member joins.
     UPGRADE(true, false),
-    /// From consumer to classic, when the last member of the new protocol has left.
+    /// Allows consumer to classic, when the last consumer protocol member leaves.
     DOWNGRADE(false, true),
     BIDIRECTIONAL(true, true);
 
@@ -19,7 +19,7 @@ public enum MigrationPolicy {
         this.downgrades = downgrades;
     }
 
-    /// @param name in whatever case
+    /// @param name the policy name, case-insensitive
     public static MigrationPolicy of(String name) {
         return valueOf(name.toUpperCase(Locale.ROOT));
     }

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One step of a member towards the target assignment. It gives up what it is not to have before it
-/// comes to the new epoch, and gets nothing that somebody else still has.
+/// Computes one step of a member toward the target assignment. The member must revoke the
+/// partitions that it loses before it moves to the new epoch, and never receives a partition that
+/// another member still owns.
 ///
 /// Source: KIP-848; Kafka 4.3.1 CurrentAssignmentBuilder.
 final class Reconciliation {
@@ -20,7 +21,7 @@ final class Reconciliation {
     private final @Nullable Set<TopicPartitionId> owned;
     private final Set<Uuid> subscribed = new HashSet<>();
 
-    /// @param owned what the member says that it has; null when it says nothing
+    /// @param owned the partitions that the member reports as owned, or null if not reported
     Reconciliation(
             ConsumerGroup group,
             ConsumerMember member,
@@ -32,8 +33,8 @@ final class Reconciliation {
         this.owned = owned;
     }
 
-    /// @param subscriptionChanged whether the member may have partitions of topics that it does not
-    ///   read any more
+    /// @param subscriptionChanged whether the member may own partitions of topics that it no longer
+    ///   subscribes to
     CurrentAssignment next(boolean subscriptionChanged) {
         for (String topic : group.topicsOf(member)) {
             Uuid id = topics.idOf(topic);
@@ -87,12 +88,12 @@ final class Reconciliation {
                 Map.of());
     }
 
-    /// The epoch stays: only partitions of topics that the member does not read go.
+    /// Revokes only the partitions of unsubscribed topics and keeps the epoch.
     private CurrentAssignment withoutUnsubscribed() {
         CurrentAssignment current = member.current();
         var assigned = new TreeMap<>(current.assigned());
         assigned.keySet().removeIf(partition -> !subscribed.contains(partition.topicId()));
-        // Who reads nothing any more has no use for the epoch before, in Kafka's records too.
+        // A member with no subscriptions drops its previous epoch, as in Kafka's records.
         boolean readsNothing = group.topicsOf(member).isEmpty() && current.revoking().isEmpty();
         if (assigned.size() == current.assigned().size() && !readsNothing) {
             return current;
@@ -122,7 +123,7 @@ final class Reconciliation {
         return wanted;
     }
 
-    /// Whether the member may still read one of these.
+    /// Returns whether the member may still own any of these partitions.
     private boolean mayHave(Map<TopicPartitionId, Integer> partitions) {
         if (partitions.isEmpty() || owned == null) {
             return !partitions.isEmpty();

@@ -6,17 +6,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for the topics that regular expressions match, beside the coordinator.
+/// Resolves regular expressions to matching topics, outside the coordinator's thread.
 @FunctionalInterface
 public interface RegexResolver {
-    /// @param version of the metadata in which the topics were looked for
-    /// @param topics by regular expression, one entry for each that was asked for
+    /// @param version the version of the metadata that was searched
+    /// @param topics matching topics, with one entry for each requested regular expression
     record Resolved(long version, Map<String, Set<String>> topics) {}
 
-    /// @param member as whom to look: topics that it may not describe are left out
-    /// @param regexes without fault
-    /// @param onResolved called once, by any thread; with null when nothing could be found out, or
-    ///   too much for a group
+    /// @param member the client to authorize as; topics that it may not describe are omitted
+    /// @param regexes valid regular expressions
+    /// @param onResolved called once, on any thread; with null if resolution failed or the result
+    ///   is too large for a group
     void resolve(
             ClientContext member, Set<String> regexes, Consumer<@Nullable Resolved> onResolved);
 }

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the topics of regular expressions up to date: looked for when a member brings a new one,
-/// when topics were created, and now and then, since what members may describe changes as well.
+/// Keeps resolved regular expressions up to date. They are resolved when a member subscribes with a
+/// new one, when topics are created, and periodically, because Describe permissions can change too.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.maybeUpdateRegularExpressions.
 final class RegexSubscriptions {
-    /// The time between two searches for one group.
+    /// The minimum interval between two resolutions for one group.
     private static final long PAUSE_MS = 10_000;
 
     private final ConsumerGroupStore store;
@@ -42,7 +42,7 @@ final class RegexSubscriptions {
         this.reentry = reentry;
     }
 
-    /// Forgets the regular expressions of which nobody is left.
+    /// Deletes the resolved regular expressions that have no subscribers left.
     void dropUnused(ConsumerGroup group, CoordinatorResult result) {
         if (group.regexes().isEmpty()) {
             return;
@@ -55,9 +55,10 @@ final class RegexSubscriptions {
         }
     }
 
-    /// Looks for topics if it is time to.
+    /// Starts resolving the group's regular expressions if a refresh is due.
     ///
-    /// @param member who asks; topics that it may not describe are left out for all
+    /// @param member the requesting member; topics that it may not describe are omitted for the
+    ///   whole group
     void refresh(
             ConsumerGroup group, ClientContext member, TopicsView view, CoordinatorResult result) {
         Set<String> subscribed = group.subscribedRegexes();
@@ -76,7 +77,8 @@ final class RegexSubscriptions {
                                 ResponseFuture.NOBODY, next -> onResolved(group, resolved, next)));
     }
 
-    /// A clock that was set back does not extend the pause.
+    /// Returns whether the group is backing off after a failure. Setting the clock back does not
+    /// extend the backoff.
     private static boolean isPaused(ConsumerGroup group, long nowMs) {
         long leftMs = group.searchesAgainAtMs() - nowMs;
         return leftMs > 0 && leftMs <= PAUSE_MS;
@@ -112,14 +114,14 @@ final class RegexSubscriptions {
         } else {
             changed = write(group, resolved, next);
         }
-        // A member that changed to an expression without topics still has its old target.
+        // A member that switched to an expression with no matching topics still has its old target.
         boolean isDue = changed || hasUnsubscribedTargets(group, topics.get());
         if (resolved != null || isDue) {
             var _ = assignments.raiseEpoch(group, isDue, topics.get(), next);
         }
     }
 
-    /// @return whether an expression matches other topics than before
+    /// @return whether the matching topics of any expression changed
     private boolean write(
             ConsumerGroup group, RegexResolver.Resolved resolved, CoordinatorResult result) {
         boolean changed = false;
@@ -146,8 +148,8 @@ final class RegexSubscriptions {
         group.searchesAgainAtMs(result.nowMs() + PAUSE_MS);
     }
 
-    /// Whether the target assignment is current, yet gives a member a topic that it does not
-    /// subscribe to. No member consumes those partitions until the group epoch rises.
+    /// Returns whether the target assignment is current, yet gives a member a topic that it does
+    /// not subscribe to. No member consumes those partitions until the group epoch is bumped.
     private static boolean hasUnsubscribedTargets(ConsumerGroup group, TopicsView view) {
         if (group.epochs().assignment() < group.epochs().group()) {
             return false;

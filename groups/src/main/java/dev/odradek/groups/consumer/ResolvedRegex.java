@@ -2,10 +2,10 @@ package dev.odradek.groups.consumer;
 
 import java.util.Set;
 
-/// The topics that a regular expression stands for.
+/// The topics that match a regular expression.
 ///
-/// @param version of the cluster's metadata in which they were looked for
-/// @param atMs wall time at which they were known
+/// @param version the version of the cluster metadata that was searched
+/// @param atMs the wall-clock time of the resolution
 record ResolvedRegex(Set<String> topics, long version, long atMs) {
     ResolvedRegex {
         topics = Set.copyOf(topics);

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// Members that have all that they are to have, in groups where nothing is to be done: as long as
-/// they say nothing new, their heartbeats are answered from here. Whatever changes a group wakes
-/// its members.
-@OwnedBy("coordinator queue; answers on any thread")
+/// The fast path for heartbeats of fully reconciled members in groups with no pending work. As long
+/// as such a member reports no changes, its heartbeats are served from here. Any change to a group
+/// invalidates the entries of all its members.
+@OwnedBy("coordinator queue; read on any thread")
 public final class RestingMembers {
     private static final int UNCHANGED = -1;
 
     private final ConsumerGroupSettings settings;
     private final Supplier<TopicsView> topics;
 
-    /// By the ids of groups and of their members. Never changes: another takes its place.
+    /// Entries by group ID and member ID. The map is immutable and replaced on each update.
     private volatile PMap<String, PMap<String, Resting>> byGroup = HashTreePMap.empty();
 
-    /// @param topicsVersion the [TopicsView#contentVersion] that the group's assignment fits to
+    /// @param topicsVersion the [TopicsView#contentVersion] that the group's assignment reflects
     private record Resting(
             int epoch,
             @Nullable String instanceId,
@@ -41,8 +41,8 @@ public final class RestingMembers {
         this.topics = topics;
     }
 
-    /// The answer to a heartbeat of a member at rest; null when the shard has to decide. Any
-    /// thread.
+    /// Returns the response to a heartbeat on the fast path, or null if the shard must process it.
+    /// May be called on any thread.
     public @Nullable StandingAnswer<ConsumerGroupHeartbeatResponse> answer(
             ClientContext client, ConsumerGroupHeartbeatRequest q) {
         PMap<String, Resting> members = byGroup.get(q.groupId());
@@ -72,7 +72,7 @@ public final class RestingMembers {
                 .heartbeatIntervalMs(times.heartbeatIntervalMs());
     }
 
-    /// Whether a member only says that it is there.
+    /// Returns whether the heartbeat only signals liveness and reports no changes.
     static boolean saysNothingNew(ConsumerGroupHeartbeatRequest q) {
         return q.topicPartitions() == null
                 && q.rebalanceTimeoutMs() == UNCHANGED
@@ -82,9 +82,10 @@ public final class RestingMembers {
                 && q.rackId() == null;
     }
 
-    /// Lets a member rest, if it may: all that its group has written is committed.
+    /// Adds the member to the fast path if it is eligible. All records of its group must be
+    /// committed.
     ///
-    /// @param topicsVersion that the group was compared with
+    /// @param topicsVersion the topics version that the group was checked against
     void rest(ConsumerGroup group, ConsumerMember member, long topicsVersion) {
         if (member.speaksClassic()
                 || !group.isAtRest()
@@ -108,7 +109,7 @@ public final class RestingMembers {
                                 : others.plus(member.memberId(), resting));
     }
 
-    /// Something about the group is about to change.
+    /// Removes all members of a group that is about to change.
     void wake(String groupId) {
         if (byGroup.containsKey(groupId)) {
             byGroup = byGroup.minus(groupId);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Raises a group's epoch when members or topics change, and has an assignor decide who is to read
-/// what.
+/// Bumps a group's epoch when its members or topics change, and runs an assignor to compute the
+/// target assignment.
 final class TargetAssignments {
     private final ConsumerGroupStore store;
     private final ConsumerGroupSettings settings;
@@ -28,10 +28,10 @@ final class TargetAssignments {
         this.settings = settings;
     }
 
-    /// Raises the group epoch if the topics that members read are not what they were.
+    /// Bumps the group epoch if the metadata of the subscribed topics changed.
     ///
-    /// @param isDue whether it rises anyway
-    /// @return whether it rose
+    /// @param isDue whether to bump the epoch regardless of the topics
+    /// @return whether the epoch was bumped
     boolean raiseEpoch(
             ConsumerGroup group, boolean isDue, TopicsView topics, CoordinatorResult result) {
         long hash = topicHashes.of(group.topics(), topics);
@@ -48,7 +48,8 @@ final class TargetAssignments {
         return rises;
     }
 
-    /// Computes the target assignment of the newest group epoch, unless there was one a moment ago.
+    /// Computes the target assignment for the latest group epoch, unless the assignment interval
+    /// has not yet elapsed.
     void assign(ConsumerGroup group, TopicsView topics, CoordinatorResult result) {
         GroupEpochs epochs = group.epochs();
         if (epochs.assignment() >= epochs.group() || !isTime(group, result.nowMs())) {
@@ -113,8 +114,8 @@ final class TargetAssignments {
         return ids;
     }
 
-    /// The assignor that most members want; on a draw, and when they want none, the one that comes
-    /// first in the settings.
+    /// Returns the assignor that most members request. On a tie, or if no member requests one, the
+    /// order of the configured assignors decides.
     Assignor assignor(ConsumerGroup group) {
         Assignor chosen = settings.assignors().getFirst();
         int votesOfChosen = 0;
@@ -131,7 +132,8 @@ final class TargetAssignments {
         return chosen;
     }
 
-    /// Whether all members name the same topics, or subscribe by the same regular expression alone.
+    /// Returns whether all members subscribe to the same topic names, or all subscribe only to the
+    /// same regular expression.
     private static boolean isHomogeneous(ConsumerGroup group) {
         MemberProfile first = null;
         for (ConsumerMember member : group.members()) {

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A partition of one topic, whatever is created under the same name later.
+/// A partition identified by topic ID, and thus distinct from partitions of a re-created topic with
+/// the same name.
 record TopicPartitionId(Uuid topicId, int partition) implements Comparable<TopicPartitionId> {
-    /// @param byTopic what a target assignment gives a member; null for nothing
+    /// @param byTopic a member's target assignment, or null for none
     static List<TopicPartitionId> all(@Nullable Map<Uuid, Set<Integer>> byTopic) {
         List<TopicPartitionId> all = new ArrayList<>();
         if (byTopic != null) {

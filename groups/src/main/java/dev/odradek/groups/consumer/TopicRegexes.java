@@ -7,12 +7,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Regular expressions of subscriptions, in RE2's syntax. RE2 needs time in proportion to the text,
-/// so nobody can keep a node busy with a clever one.
+/// Regular expressions of subscriptions, in RE2 syntax. RE2 matches in linear time, so a crafted
+/// expression cannot tie up the node.
 public final class TopicRegexes {
     private TopicRegexes() {}
 
-    /// @return what is wrong with `regex`; empty when nothing is
+    /// @return the syntax error in `regex`, or an empty string if it is valid
     static String fault(String regex) {
         try {
             Pattern.compile(regex);
@@ -22,8 +22,8 @@ public final class TopicRegexes {
         }
     }
 
-    /// @param regexes without fault
-    /// @return one entry for each of them: the names that it matches as a whole
+    /// @param regexes valid regular expressions
+    /// @return for each regular expression, the names that it matches in full
     public static Map<String, Set<String>> match(Set<String> regexes, Iterable<String> names) {
         var matches = new HashMap<String, Set<String>>();
         for (String regex : regexes) {

@@ -1,18 +1,19 @@
-/// Consumer groups of KIP-848: members report by ConsumerGroupHeartbeat, the coordinator assigns.
+/// Consumer groups (KIP-848): members send ConsumerGroupHeartbeat and the coordinator computes the
+/// assignment.
 ///
 /// ```
-/// members' subscriptions, topics --> group epoch --> target assignment --> what each member has
-///                                    (why)           (where to)            (revoked first, then given)
+/// subscriptions, topics --> group epoch --> target assignment --> current assignments
+///                           (trigger)       (desired state)       (revoke first, then assign)
 /// ```
 ///
-/// A record takes effect when a decision writes it ([ConsumerGroups#write]), so that the rest of
-/// the decision sees it; the undo log takes it back when it does not reach the log.
+/// A record takes effect as soon as an operation writes it ([ConsumerGroupStore#write]), so the
+/// rest of the operation sees it. The undo log reverts it if it does not reach the log.
 ///
 /// Files: records of types 3 to 8 and 16 (ConsumerGroup...) in `__consumer_offsets`.
 ///
 /// Threads: the shard's owner.
 ///
-/// Source: Kafka 4.3.1 GroupMetadataManager; KIP-848, KIP-1251 (epochs of partitions).
+/// Source: Kafka 4.3.1 GroupMetadataManager; KIP-848, KIP-1251 (per-partition assignment epochs).
 @NullMarked
 package dev.odradek.groups.consumer;
 

@@ -2,19 +2,20 @@ package dev.odradek.groups.directory;
 
 import org.jspecify.annotations.Nullable;
 
-/// Who commits offsets, or asks for them: what a group checks before it lets it happen.
+/// The member identity that an offset commit or fetch claims, which the group validates.
 ///
-/// @param memberId empty when the caller is no member (null where a fetch names none)
-/// @param generationOrEpoch negative when the caller is no member
-/// @param apiVersion of the request
-/// @param inTransaction whether the offsets are a part of one: who names no member is none then
+/// @param memberId empty if the caller is not a member; null if a fetch names no member
+/// @param generationOrEpoch negative if the caller is not a member
+/// @param apiVersion the version of the request
+/// @param inTransaction whether the commit is transactional, in which case the caller need not name
+///   a member
 public record ClaimedMember(
         @Nullable String memberId,
         @Nullable String groupInstanceId,
         int generationOrEpoch,
         int apiVersion,
         boolean inTransaction) {
-    /// Whether the caller says that it belongs to the group.
+    /// Returns whether the caller claims to be a member of the group.
     public boolean claimsMembership() {
         return generationOrEpoch >= 0
                 || (memberId != null && !memberId.isEmpty())

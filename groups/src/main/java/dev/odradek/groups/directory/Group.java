@@ -6,59 +6,62 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 
-/// A group, as seen by those who do not care for its protocol.
+/// The protocol-independent view of a group.
 public interface Group {
     String groupId();
 
     GroupType type();
 
-    /// As ListGroups and DescribeGroups word it: `Stable`, `Empty` ...
+    /// Returns the state as ListGroups and DescribeGroups report it, such as `Stable` or `Empty`.
     String stateName();
 
-    /// As ListGroups words it; empty when the group has none.
+    /// Returns the protocol type as ListGroups reports it, or an empty string if the group has
+    /// none.
     String protocolType();
 
-    /// Has no members.
+    /// Returns whether the group has no members.
     boolean isEmpty();
 
-    /// How many members it has; 0 where this node does not know them.
+    /// Returns the number of members, or 0 if this node does not track them.
     default int memberCount() {
         return 0;
     }
 
-    /// @return [ErrorCode#NONE] when `who` may commit offsets now
+    /// @return [ErrorCode#NONE] if the caller may commit offsets now
     ErrorCode checkCommit(ClaimedMember who);
 
-    /// `memberId` committed: a sign of life.
+    /// Called when `memberId` commits offsets, which counts as a heartbeat.
     default void onCommit(String memberId, CoordinatorResult result) {}
 
-    /// @return [ErrorCode#NONE] when `who`, who passed the other check, may commit for the
-    ///   partition
+    /// @return [ErrorCode#NONE] if the caller, which passed the group-level check, may commit for
+    ///   the partition
     default ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
         return ErrorCode.NONE;
     }
 
-    /// @return [ErrorCode#NONE] when `who` may read offsets now
+    /// @return [ErrorCode#NONE] if the caller may fetch offsets now
     ErrorCode checkFetch(ClaimedMember who);
 
-    /// @return [ErrorCode#NONE] when offsets of topics that nobody subscribes to may be deleted
+    /// @return [ErrorCode#NONE] if the offsets of unsubscribed topics may be deleted
     ErrorCode checkOffsetDelete();
 
-    /// @return [ErrorCode#NONE] when the group may be deleted
+    /// @return [ErrorCode#NONE] if the group may be deleted
     ErrorCode checkDelete();
 
-    /// From when the age of committed offsets counts.
+    /// Returns the point from which the retention of committed offsets is measured.
     RetentionStart retentionStart();
 
-    /// Whether a member reads `topic`: its offsets are neither expired nor deleted then.
+    /// Returns whether any member subscribes to `topic`. The offsets of such a topic are neither
+    /// expired nor deleted.
     boolean isSubscribedTo(String topic);
 
-    /// The records that make the log forget the group itself.
+    /// Returns the tombstones that delete the group itself, excluding its offsets.
     List<CoordinatorRecord> tombstones();
 
-    /// The group is about to be deleted: its timers are of no use.
+    /// Called before the group is deleted, to cancel its timers.
     default void onDelete(CoordinatorResult result) {}
 
-    /// Whether the group disappears by itself when its last offset has expired and it is empty.
+    /// Returns whether the group is deleted automatically once it is empty and its last offset has
+    /// expired.
     boolean expires();
 }

@@ -20,7 +20,7 @@ public final class GroupDirectory {
         return groups.get(groupId);
     }
 
-    /// Adds a group or takes the place of the one with its id.
+    /// Adds a group, replacing any group with the same ID.
     public void put(Group group) {
         groups.put(group.groupId(), group);
     }
@@ -29,7 +29,7 @@ public final class GroupDirectory {
         groups.remove(groupId);
     }
 
-    /// A copy: the caller may change the directory while it walks it.
+    /// Returns a copy, so the caller may modify the directory while iterating.
     public Collection<Group> all() {
         return List.copyOf(groups.view().values());
     }

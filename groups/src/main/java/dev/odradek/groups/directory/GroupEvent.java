@@ -1,19 +1,19 @@
 package dev.odradek.groups.directory;
 
-/// What is counted of all groups together.
+/// The events that are counted across all groups.
 public enum GroupEvent {
-    /// An offset was committed, also as a part of a transaction.
+    /// An offset was committed, transactionally or not.
     OFFSET_COMMITTED,
-    /// An offset was deleted, since somebody asked for that.
+    /// An offset was deleted on request.
     OFFSET_DELETED,
-    /// An offset was deleted, since nobody has committed it for long.
+    /// An offset was deleted because its retention elapsed.
     OFFSET_EXPIRED,
-    /// The members of a group have their shares, after some came or went.
+    /// A classic group completed a rebalance and its members received their assignments.
     REBALANCE_COMPLETED,
-    /// A heartbeat made the epoch of a consumer group rise, so that partitions are assigned anew.
+    /// A heartbeat bumped the epoch of a consumer group, triggering a new assignment.
     CONSUMER_REBALANCE,
-    /// The same for a share group.
+    /// A heartbeat bumped the epoch of a share group.
     SHARE_REBALANCE,
-    /// The same for a streams group.
+    /// A heartbeat bumped the epoch of a streams group.
     STREAMS_REBALANCE
 }

@@ -3,7 +3,7 @@ package dev.odradek.groups.directory;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The protocol a group speaks. A group id belongs to one type at a time.
+/// The protocol that a group uses. A group ID belongs to one type at a time.
 public enum GroupType {
     CLASSIC("classic"),
     CONSUMER("consumer"),
@@ -16,12 +16,12 @@ public enum GroupType {
         this.wireName = wireName;
     }
 
-    /// As ListGroups words it.
+    /// Returns the name as ListGroups reports it.
     public String wireName() {
         return wireName;
     }
 
-    /// @return null when no type has that name, in whatever case
+    /// @return the type with the given case-insensitive name, or null if unknown
     public static @Nullable GroupType of(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         for (GroupType type : values()) {

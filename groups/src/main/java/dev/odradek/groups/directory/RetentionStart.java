@@ -1,13 +1,13 @@
 package dev.odradek.groups.directory;
 
-/// From when the retention of a group's committed offsets is counted. Source: KIP-211.
+/// The point from which the retention of a group's committed offsets is measured. Source: KIP-211.
 public sealed interface RetentionStart {
-    /// Each offset from its own commit.
+    /// Each offset is retained from its own commit time.
     record Commit() implements RetentionStart {}
 
-    /// All offsets from the moment the group lost its last member.
+    /// All offsets are retained from the time that the group became empty.
     record Since(long wallMs) implements RetentionStart {}
 
-    /// Nothing expires now.
+    /// No offset expires in the group's current state.
     record Never() implements RetentionStart {}
 }

@@ -1,5 +1,5 @@
-/// Which group ids exist and of what type they are: what the commits, the listings and the
-/// deletions of offsets and groups need of every group, whatever its protocol.
+/// The directory of groups by ID, and the protocol-independent view of a group that is needed to
+/// commit offsets, list groups, and delete offsets and groups.
 ///
 /// Files: none; see `groups.shard`.
 ///

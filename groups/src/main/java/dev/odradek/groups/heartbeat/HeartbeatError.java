@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// The error with which a heartbeat is rejected. Source of the messages: Kafka 4.3.1
 /// GroupMetadataManager.
 ///
-/// @param message for the client's log
+/// @param message the error message returned to the client
 public record HeartbeatError(ErrorCode error, String message) {
-    /// The group of a member that is not joining does not exist, or has another type.
+    /// Returns the error for a member that is not joining and whose group does not exist or has
+    /// another type.
     ///
-    /// @param known the group with that id; null if there is none
+    /// @param known the group with that ID, or null if it does not exist
     public static HeartbeatError groupNotFound(
             GroupType type, @Nullable Group known, String groupId) {
         if (known != null) {
@@ -28,7 +29,7 @@ public record HeartbeatError(ErrorCode error, String message) {
                         + " not found.");
     }
 
-    /// As [#groupNotFound], in Kafka's wording for a member that leaves.
+    /// Like [#groupNotFound], with Kafka's message for a member that leaves.
     public static HeartbeatError groupNotFoundOnLeave(
             GroupType type, @Nullable Group known, String groupId) {
         return known != null
@@ -59,7 +60,7 @@ public record HeartbeatError(ErrorCode error, String message) {
                         + " members.");
     }
 
-    /// The member's epoch differs from the one that the coordinator knows.
+    /// Returns the error for a member whose epoch differs from the coordinator's.
     public static HeartbeatError fencedEpoch(GroupType type, int received, int known) {
         return fencedEpoch(type, received, known, "");
     }

@@ -7,12 +7,12 @@ import dev.odradek.wire.ErrorCode;
 /// A group whose members send heartbeats and whose assignment the coordinator computes.
 @OwnedBy("coordinator queue")
 public abstract class HeartbeatGroup implements Group {
-    // The version of the topics that was last hashed for this group, and the result. Not in the
-    // log.
+    // The topics version that was last hashed for this group, and the resulting hash. Not
+    // persisted.
     private long checkedVersion = -1;
     private long checkedHash;
 
-    /// The [TopicsHash] that is stored with the group epoch.
+    /// Returns the [TopicsHash] that is stored with the group epoch.
     protected abstract long metadataHash();
 
     /// Whether the group epoch is known to reflect this [TopicsView#contentVersion].

@@ -1,6 +1,6 @@
 package dev.odradek.groups.heartbeat;
 
-/// A member of a [HeartbeatGroup], as its timers and the checks of its offset requests see it.
+/// The view of a [HeartbeatGroup] member that timers and offset request validation need.
 public interface HeartbeatMember {
     String memberId();
 
@@ -8,18 +8,20 @@ public interface HeartbeatMember {
 
     String clientHost();
 
-    /// Whether it must confirm within its rebalance timeout that it has revoked partitions or
-    /// tasks.
+    /// Returns whether the member must acknowledge the revocation of partitions or tasks within its
+    /// rebalance timeout.
     default boolean isRevoking() {
         return false;
     }
 
-    /// How long it may take to revoke or to rejoin; -1 if unknown, or if it never has to.
+    /// Returns how long the member may take to revoke or rejoin, or -1 if unknown or not
+    /// applicable.
     default int rebalanceTimeoutMs() {
         return -1;
     }
 
-    /// Whether it uses the classic protocol, which members of consumer groups may.
+    /// Returns whether the member uses the classic protocol, which only members of consumer groups
+    /// can.
     default boolean speaksClassic() {
         return false;
     }

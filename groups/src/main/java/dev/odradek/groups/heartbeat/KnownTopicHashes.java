@@ -6,14 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// [TopicsHash] for a shard whose groups ask about the same topics again and again: with each
-/// member that comes or goes. The hash of a topic is computed once for each version of the topics.
+/// Caches the per-topic hashes of [TopicsHash], which a shard needs every time a member joins or
+/// leaves. Each topic is hashed once per version of the topic metadata.
 @OwnedBy("coordinator queue")
 public final class KnownTopicHashes {
     private final Map<Uuid, Long> byTopic = new HashMap<>();
     private long version = -1;
 
-    /// As [TopicsHash#of].
+    /// Returns the same value as [TopicsHash#of].
     public long of(Set<String> names, TopicsView topics) {
         if (version != topics.contentVersion()) {
             version = topics.contentVersion();

@@ -4,7 +4,7 @@ import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.shard.TimerKey;
 
-/// A deadline of one member, which is removed from its group if it misses it.
+/// A deadline for one member. A member that misses it is removed from its group.
 public record MemberTimer(GroupType type, Kind kind, String groupId, String memberId)
         implements TimerKey {
     /// The request that the coordinator waits for.
@@ -13,7 +13,7 @@ public record MemberTimer(GroupType type, Kind kind, String groupId, String memb
         SESSION,
         /// The confirmation that partitions or tasks are revoked.
         REVOCATION,
-        /// JoinGroup, from a classic member of a consumer group that was asked to rejoin.
+        /// JoinGroup, from a classic member of a consumer group that must rejoin.
         JOIN,
         /// SyncGroup, from such a member after its join.
         SYNC

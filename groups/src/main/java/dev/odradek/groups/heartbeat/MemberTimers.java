@@ -42,18 +42,16 @@ public final class MemberTimers {
             return false;
         }
         String assigned = timer.type() == GroupType.STREAMS ? "tasks" : "partitions";
-        String inTime = " within " + member.rebalanceTimeoutMs() + " ms";
+        String inTime = " within the rebalance timeout of " + member.rebalanceTimeoutMs() + " ms";
         String reason =
                 switch (timer.kind()) {
-                    case SESSION -> "nothing was heard of it in its session timeout";
-                    case REVOCATION -> "it did not give up its " + assigned + inTime;
-                    case JOIN -> "it did not join again" + inTime;
-                    case SYNC -> "it did not ask for its assignment" + inTime;
+                    case SESSION -> "no heartbeat within the session timeout";
+                    case REVOCATION -> "it did not revoke its " + assigned + inTime;
+                    case JOIN -> "it did not rejoin" + inTime;
+                    case SYNC -> "it did not send SyncGroup" + inTime;
                 };
         result.tell(
-                "Group %s lost member %s at %s: %s"
-                        .formatted(
-                                timer.groupId(), member.memberId(), member.clientHost(), reason));
+                "Member %s in group %s has failed and was removed (host %s): %s".formatted(member.memberId(), timer.groupId(), member.clientHost(), reason));
         return true;
     }
 }

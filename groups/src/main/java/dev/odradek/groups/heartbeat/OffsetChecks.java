@@ -15,7 +15,7 @@ public final class OffsetChecks {
 
     private OffsetChecks() {}
 
-    /// @param member the one that `who` names; null if the group has none
+    /// @param member the member that the caller names, or null if it is not in the group
     public static ErrorCode checkCommit(
             Group group, ClaimedMember who, @Nullable HeartbeatMember member) {
         boolean isStandalone = who.generationOrEpoch() < 0 && group.isEmpty();
@@ -33,10 +33,11 @@ public final class OffsetChecks {
         return who.generationOrEpoch() > member.epoch() ? stale(member) : ErrorCode.NONE;
     }
 
-    /// Checks one partition of a commit with an old epoch. The member may commit for a partition
+    /// Checks one partition of a commit with a stale epoch. The member may commit for a partition
     /// that it has owned since that epoch.
     ///
-    /// @param assignedEpoch the epoch in which it got the partition; null if it does not own it
+    /// @param assignedEpoch the epoch in which the partition was assigned to the member, or null if
+    ///   the member does not own it
     public static ErrorCode checkOldEpoch(
             ClaimedMember who, HeartbeatMember member, @Nullable Integer assignedEpoch) {
         return assignedEpoch == null || who.generationOrEpoch() < assignedEpoch
@@ -44,7 +45,7 @@ public final class OffsetChecks {
                 : ErrorCode.NONE;
     }
 
-    /// @param member the one that `who` names; null if the group has none
+    /// @param member the member that the caller names, or null if it is not in the group
     public static ErrorCode checkFetch(ClaimedMember who, @Nullable HeartbeatMember member) {
         if (who.memberId() == null && who.generationOrEpoch() < 0) {
             return ErrorCode.NONE;

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongBiFunction;
 
-/// Tells whether something about topics changed that an assignment may depend on: their ids,
-/// partitions and racks. The hash is in the group's records, so it is Kafka's.
+/// A hash of the topic metadata that an assignment may depend on: topic IDs, partitions and racks.
+/// It is stored in the group's records, so it must match Kafka's.
 ///
 /// Source: Kafka 4.3.1 Utils.computeGroupHash; KIP-1101.
 public final class TopicsHash {
@@ -17,12 +17,12 @@ public final class TopicsHash {
 
     private TopicsHash() {}
 
-    /// @param names of topics; those that do not exist do not count
+    /// @param names topic names; topics that do not exist are ignored
     public static long of(Set<String> names, TopicsView topics) {
         return of(names, topics, (name, id) -> ofTopic(name, id, topics));
     }
 
-    /// @param ofTopic gives [#ofTopic] by a topic's name and id
+    /// @param ofTopic returns the value of [#ofTopic] for a topic name and ID
     static long of(Set<String> names, TopicsView topics, ToLongBiFunction<String, Uuid> ofTopic) {
         HashStream64 hash = Hashing.xxh3_64().hashStream();
         boolean isEmpty = true;
@@ -36,7 +36,7 @@ public final class TopicsHash {
         return isEmpty ? OF_NOTHING : hash.getAsLong();
     }
 
-    /// The hash of one topic, which costs something for each of its partitions.
+    /// Returns the hash of one topic. The cost is linear in the number of partitions.
     static long ofTopic(String name, Uuid id, TopicsView topics) {
         int partitionCount = topics.partitionCount(id);
         HashStream64 hash =

@@ -5,36 +5,37 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of the cluster as one decision sees them; never changes.
+/// An immutable snapshot of the cluster's topics, as seen by one operation.
 public interface TopicsView {
-    /// Grows with every change of the cluster's metadata.
+    /// Returns a version that increases with every change to the cluster metadata.
     long version();
 
-    /// The [#version] in which topics, partitions, replicas or racks changed last: no group has to
-    /// look at them again before.
+    /// Returns the [#version] in which topics, partitions, replicas or racks last changed. Groups
+    /// need not recheck their topics until it changes.
     long contentVersion();
 
-    /// In which [#version] a topic was created last, as far as this node knows.
+    /// Returns the latest [#version] in which this node saw a topic created.
     long newestTopicVersion();
 
-    /// The names of all topics.
+    /// Returns the names of all topics.
     Collection<String> names();
 
-    /// @return [Uuid#ZERO] when there is no such topic
+    /// @return the topic ID, or [Uuid#ZERO] if the topic does not exist
     Uuid idOf(String name);
 
-    /// @return null when no topic has the id
+    /// @return the topic name, or null if no topic has the ID
     @Nullable String nameOf(Uuid topicId);
 
-    /// @param topicId of a topic that exists
+    /// @param topicId the ID of an existing topic
     int partitionCount(Uuid topicId);
 
-    /// The racks of a partition's replicas, as far as their brokers tell one.
+    /// Returns the racks of a partition's replicas, omitting brokers without a rack.
     ///
-    /// @param topicId of a topic that exists
+    /// @param topicId the ID of an existing topic
     List<String> racks(Uuid topicId, int partition);
 
-    /// Whether every broker of the cluster can read committed offsets that carry a topic id. Kafka
-    /// before 3.4.1 fails to load a partition of `__consumer_offsets` that has one (KIP-915).
+    /// Returns whether every broker of the cluster can read committed offsets that carry a topic
+    /// ID. Kafka before 3.4.1 fails to load a partition of `__consumer_offsets` that contains one
+    /// (KIP-915).
     boolean offsetsCarryTopicIds();
 }

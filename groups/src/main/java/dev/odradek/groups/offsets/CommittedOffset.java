@@ -3,15 +3,15 @@ package dev.odradek.groups.offsets;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
 
-/// How far a group has come in a partition.
+/// The committed offset of a group for one partition.
 ///
-/// @param offset of the next record to read
-/// @param leaderEpoch of the last record read, or -1
-/// @param metadata the client's own words; never null
-/// @param expiresAtMs wall time at which it is forgotten, only in commits of versions 2 to 4 that
-///   ask for it; -1 otherwise
-/// @param topicId [Uuid#ZERO] when the commit did not tell
-/// @param recordOffset where in the log it was committed
+/// @param offset the offset of the next record to read
+/// @param leaderEpoch the leader epoch of the last record read, or -1
+/// @param metadata client-supplied metadata; never null
+/// @param expiresAtMs the wall-clock expiration time if a commit of version 2 to 4 set a retention
+///   time, otherwise -1
+/// @param topicId [Uuid#ZERO] if the commit carried no topic ID
+/// @param recordOffset the offset of the commit record in the log
 public record CommittedOffset(
         long offset,
         int leaderEpoch,
@@ -22,8 +22,8 @@ public record CommittedOffset(
         long recordOffset) {
     static final long NEVER = -1;
 
-    /// Whether the offset may have been committed for the topic with this id. Offsets without a
-    /// topic id match every topic.
+    /// Returns whether the offset may have been committed for the topic with this ID. Offsets
+    /// without a topic ID match every topic.
     boolean matches(Uuid id) {
         return topicId.isZero() || topicId.equals(id);
     }

@@ -1,6 +1,6 @@
 package dev.odradek.groups.offsets;
 
-/// What the broker's settings say about committed offsets.
+/// The broker settings that apply to committed offsets.
 ///
 /// @param metadataCharsMax `offset.metadata.max.bytes`; counted in UTF-16 units, as Kafka does
 /// @param retentionMs `offsets.retention.minutes`

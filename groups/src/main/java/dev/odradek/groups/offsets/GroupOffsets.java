@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The committed offsets of a shard's groups.
 ///
-/// Source: Kafka 4.3.1 OffsetMetadataManager; KIP-211 (expiry), KIP-447 (stable offsets), KIP-848
-/// (topic ids).
+/// Source: Kafka 4.3.1 OffsetMetadataManager; KIP-211 (expiration), KIP-447 (stable offsets),
+/// KIP-848 (topic IDs).
 @OwnedBy("coordinator queue")
 public final class GroupOffsets {
-    /// Time to look for what has expired.
+    /// The timer of the periodic check for expired offsets.
     public record ExpiryTimer() implements TimerKey {}
 
     private static final TimerKey EXPIRY = new ExpiryTimer();
@@ -56,10 +56,10 @@ public final class GroupOffsets {
     private final OffsetFetch offsetFetch;
     private final ObjIntConsumer<GroupEvent> events;
 
-    /// @param newSimpleGroup an empty group for offsets that are committed without one
-    /// @param topicIds of topics by name, [Uuid#ZERO] for those that do not exist
-    /// @param writesTopicIds whether offset records may carry the topic id
-    /// @param events told how many offsets came and went
+    /// @param newSimpleGroup creates an empty group for offsets committed without group membership
+    /// @param topicIds maps a topic name to its ID, or to [Uuid#ZERO] if the topic does not exist
+    /// @param writesTopicIds whether offset records may carry the topic ID
+    /// @param events receives the counts of committed, deleted and expired offsets
     public GroupOffsets(
             GroupDirectory directory,
             Function<String, Group> newSimpleGroup,
@@ -79,10 +79,10 @@ public final class GroupOffsets {
         offsetFetch = new OffsetFetch(offsets, transactions, topicIds);
     }
 
-    /// Takes in a commit.
+    /// Applies an offset commit record.
     ///
-    /// @param value null when the offset was deleted
-    /// @param producerId of the transaction it was committed in, or -1
+    /// @param value null if the offset was deleted
+    /// @param producerId the producer ID of a transactional commit, or -1
     public void replay(
             long recordOffset,
             long producerId,
@@ -107,7 +107,7 @@ public final class GroupOffsets {
         }
     }
 
-    /// Ends a transaction: its offsets count from now on, or never did.
+    /// Ends a transaction. Its offsets become visible on commit and are discarded on abort.
     public void replayMarker(long producerId, boolean committed) {
         OffsetTable ended = transactions.end(producerId);
         if (ended == null || !committed) {
@@ -116,7 +116,7 @@ public final class GroupOffsets {
         for (String groupId : ended.groupIds()) {
             ended.of(groupId)
                     .forEach((partition, offset) -> {
-                        // A commit outside of the transaction may have come after.
+                        // A later non-transactional commit takes precedence.
                         CommittedOffset before = offsets.get(groupId, partition);
                         if (before == null || before.recordOffset() < offset.recordOffset()) {
                             offsets.put(groupId, partition, offset);
@@ -130,10 +130,10 @@ public final class GroupOffsets {
         result.schedule(EXPIRY, settings.retentionCheckMs());
     }
 
-    /// OffsetCommit.
+    /// Handles OffsetCommit.
     ///
-    /// @param request only with topics and partitions that exist, with names and ids
-    /// @param future fails at once when nothing at all is committed
+    /// @param request contains only existing topics and partitions, with both names and IDs
+    /// @param future fails immediately if the whole request is rejected
     public void commit(
             OffsetCommitRequest request,
             int apiVersion,
@@ -148,7 +148,7 @@ public final class GroupOffsets {
                                 : ErrorCode.ILLEGAL_GENERATION);
                 return;
             }
-            // There from now on, even if none of the offsets is taken.
+            // The group is created even if all of the offsets are rejected.
             group = newSimpleGroup.apply(request.groupId());
             directory.put(group);
         }
@@ -176,10 +176,10 @@ public final class GroupOffsets {
         events.accept(GroupEvent.OFFSET_COMMITTED, result.recordCount());
     }
 
-    /// TxnOffsetCommit: the offsets count once the transaction is committed.
+    /// Handles TxnOffsetCommit. The offsets become visible when the transaction commits.
     ///
-    /// @param request only with topics and partitions that exist
-    /// @param future fails at once when nothing at all is committed
+    /// @param request contains only existing topics and partitions
+    /// @param future fails immediately if the whole request is rejected
     public void commitInTransaction(
             TxnOffsetCommitRequest request,
             int apiVersion,
@@ -211,7 +211,7 @@ public final class GroupOffsets {
             }
         }
         if (error != ErrorCode.NONE) {
-            // The API has no code for an epoch that is over.
+            // TxnOffsetCommit has no error code for a stale member epoch.
             future.fail(
                     error == ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error);
             return;
@@ -220,10 +220,10 @@ public final class GroupOffsets {
         events.accept(GroupEvent.OFFSET_COMMITTED, result.recordCount());
     }
 
-    /// OffsetFetch.
+    /// Handles OffsetFetch.
     ///
-    /// @param request topics by name; null topics for all. With `requireStable`, partitions with an
-    ///   open transaction are answered with an error
+    /// @param request topics by name, or null topics for all. With `requireStable`, partitions with
+    ///   pending transactional offsets get an error
     public OffsetFetchResponse fetch(OffsetFetchRequest request) {
         var response = new OffsetFetchResponse();
         for (OffsetFetchRequestGroup group : request.groups()) {
@@ -250,7 +250,7 @@ public final class GroupOffsets {
         };
     }
 
-    /// The response to an OffsetFetch that no shard has decided on.
+    /// Builds the response to an OffsetFetch that failed outside the shard.
     public static OffsetFetchResponse fetchError(
             OffsetFetchRequest request, int apiVersion, ErrorCode error) {
         var response = new OffsetFetchResponse();
@@ -260,9 +260,9 @@ public final class GroupOffsets {
         return response;
     }
 
-    /// OffsetDelete.
+    /// Handles OffsetDelete.
     ///
-    /// @param request only with topics and partitions that exist
+    /// @param request contains only existing topics and partitions
     public OffsetDeleteResponse delete(OffsetDeleteRequest request, CoordinatorResult result) {
         String groupId = request.groupId();
         var response = new OffsetDeleteResponse();
@@ -299,18 +299,18 @@ public final class GroupOffsets {
         return response;
     }
 
-    /// How many offsets are committed, of all groups.
+    /// Returns the number of committed offsets across all groups.
     public int size() {
         return offsets.size();
     }
 
-    /// What a group has committed outside of open transactions. A view; not to be held across a
-    /// change.
+    /// Returns a group's committed offsets, excluding open transactions, as a live view that must
+    /// not be held across a change.
     public Map<TopicPartition, CommittedOffset> of(String groupId) {
         return offsets.of(groupId);
     }
 
-    /// Deletes all offsets of a group, also those of open transactions.
+    /// Deletes all offsets of a group, including those in open transactions.
     public void deleteAll(String groupId, CoordinatorResult result) {
         Set<TopicPartition> partitions = new LinkedHashSet<>(offsets.of(groupId).keySet());
         partitions.addAll(transactions.partitions(groupId));
@@ -318,9 +318,10 @@ public final class GroupOffsets {
         partitions.forEach(p -> result.append(OffsetRecords.tombstone(groupId, p)));
     }
 
-    /// Deletes what is committed for topics that are no more.
+    /// Deletes the committed offsets of deleted topics.
     ///
-    /// @param deleted id by name; offsets committed under another id of the same name stay
+    /// @param deleted topic IDs by name; offsets committed for another topic ID with the same name
+    ///   are kept
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {
         deleteIf(
                 (topic, offset) -> {
@@ -330,9 +331,9 @@ public final class GroupOffsets {
                 result);
     }
 
-    /// Deletes the offsets of topics whose deletion this shard missed: it had no leader or was
-    /// loading then, or could not write the tombstones. A broker leads a shard only once its
-    /// metadata is newer than every commit in the log, so a missing topic is a deleted one.
+    /// Deletes the offsets of topics whose deletion this shard missed because it had no leader, was
+    /// loading, or could not write the tombstones. A broker leads a shard only once its metadata is
+    /// newer than every commit in the log, so a missing topic must have been deleted.
     private void deleteOrphans(CoordinatorResult result) {
         deleteIf(
                 (topic, offset) -> {
@@ -342,7 +343,7 @@ public final class GroupOffsets {
                 result);
     }
 
-    /// Deletes what has expired, and the groups that are empty and have nothing left.
+    /// Deletes expired offsets, and empty groups that have no offsets left.
     public void onExpiry(CoordinatorResult result) {
         result.allowSplit();
         for (Group group : directory.all()) {
@@ -356,7 +357,7 @@ public final class GroupOffsets {
         result.schedule(EXPIRY, settings.retentionCheckMs());
     }
 
-    /// @return whether the group has no offsets any more
+    /// @return whether the group has no offsets left
     private boolean expire(Group group, CoordinatorResult result) {
         String groupId = group.groupId();
         RetentionStart start = group.retentionStart();

@@ -13,9 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// OffsetCommit and TxnOffsetCommit by somebody who may: one record for each partition.
+/// Writes one record per partition for an OffsetCommit or TxnOffsetCommit whose member has been
+/// validated.
 final class OffsetCommit {
-    /// Some clients commit -1 and -2 for "the end" and "the beginning"; nothing lies below.
+    /// Some clients commit -1 for "latest" and -2 for "earliest". Lower offsets are invalid.
     private static final long LOWEST_OFFSET = -2;
 
     private static final long DEFAULT_RETENTION = -1;
@@ -116,7 +117,7 @@ final class OffsetCommit {
         return response;
     }
 
-    /// @param topicId [Uuid#ZERO] if the topic was deleted while the transaction was verified
+    /// @param topicId [Uuid#ZERO] if the topic was deleted while the transaction was being verified
     private ErrorCode checkTransactional(Uuid topicId, @Nullable String metadata) {
         if (topicId.isZero()) {
             return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// OffsetFetch by somebody who may.
+/// Builds the response to an OffsetFetch whose member has been validated.
 final class OffsetFetch {
     private static final long NO_OFFSET = -1;
     private static final int GROUP_ERROR_SINCE = 2;
@@ -33,8 +33,8 @@ final class OffsetFetch {
                 : fetchAsked(request, requireStable);
     }
 
-    /// One error in the shape of the version. Consumers older than 3.9 do not expect
-    /// COORDINATOR_NOT_AVAILABLE here. Source: Kafka 4.3.1
+    /// Builds an error response in the form that the API version requires. Consumers older than 3.9
+    /// do not expect COORDINATOR_NOT_AVAILABLE here. Source: Kafka 4.3.1
     /// GroupCoordinatorService.handleOffsetFetchException.
     static OffsetFetchResponseGroup error(
             OffsetFetchRequestGroup request, int apiVersion, ErrorCode cause) {
@@ -51,7 +51,7 @@ final class OffsetFetch {
         return response;
     }
 
-    /// The response for a group that is not there.
+    /// Builds the response for a group that does not exist.
     static OffsetFetchResponseGroup fetchNothing(OffsetFetchRequestGroup request) {
         var response = new OffsetFetchResponseGroup().groupId(request.groupId());
         var topics = request.topics();
@@ -114,7 +114,7 @@ final class OffsetFetch {
         return response;
     }
 
-    /// The topic that this was committed for is not the one that has its name now.
+    /// Returns whether the offset was committed for an earlier topic with the same name.
     private static boolean isOfAnother(CommittedOffset committed, Uuid topicId) {
         return !topicId.isZero() && !committed.matches(topicId);
     }

@@ -5,7 +5,7 @@ import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.coordinator.OffsetCommitKey;
 import dev.odradek.wire.coordinator.OffsetCommitValue;
 
-/// Committed offsets as records of `__consumer_offsets`.
+/// Converts committed offsets to records of `__consumer_offsets`.
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers.
 public final class OffsetRecords {
@@ -15,7 +15,8 @@ public final class OffsetRecords {
 
     private OffsetRecords() {}
 
-    /// @param withTopicId false while a broker of the cluster may be unable to read that version
+    /// @param withTopicId false while any broker of the cluster may be unable to read the record
+    ///   version with topic IDs
     static CoordinatorRecord commit(
             String groupId,
             TopicPartition partition,

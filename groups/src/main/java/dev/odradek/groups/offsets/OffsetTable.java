@@ -43,13 +43,13 @@ final class OffsetTable {
         }
     }
 
-    /// A view; empty when the group has none.
+    /// Returns a live view of the group's offsets, which is empty if it has none.
     Map<TopicPartition, CommittedOffset> of(String groupId) {
         var offsets = groups.get(groupId);
         return offsets == null ? Map.of() : offsets.view();
     }
 
-    /// Of all groups.
+    /// Returns the number of offsets across all groups.
     int size() {
         return groups.view().values().stream().mapToInt(UndoMap::size).sum();
     }
@@ -58,7 +58,7 @@ final class OffsetTable {
         return groups.isEmpty();
     }
 
-    /// A copy.
+    /// Returns a copy of the group IDs.
     Set<String> groupIds() {
         return Set.copyOf(groups.view().keySet());
     }

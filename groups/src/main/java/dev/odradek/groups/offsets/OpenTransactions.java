@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Offsets committed in transactions that have not ended, by producer; and which of them concern a
-/// group, so that what is asked of one group costs nothing for the transactions of others.
+/// The offsets committed in open transactions, by producer ID. A second index by group keeps the
+/// cost of a group's requests independent of other groups' transactions.
 @OwnedBy("coordinator queue")
 final class OpenTransactions {
     private final UndoLog undo;
@@ -41,7 +41,7 @@ final class OpenTransactions {
         }
     }
 
-    /// Forgets the partition in all of them.
+    /// Removes the partition's offset from all open transactions.
     void remove(String groupId, TopicPartition partition) {
         for (var producer : Map.copyOf(of(groupId)).entrySet()) {
             OffsetTable offsets = producer.getValue();
@@ -52,7 +52,7 @@ final class OpenTransactions {
         }
     }
 
-    /// @return null when the producer committed no offsets here
+    /// @return the offsets of the transaction, or null if the producer committed none in this shard
     @Nullable OffsetTable end(long producerId) {
         OffsetTable ended = producers.remove(producerId);
         if (ended != null) {
@@ -93,19 +93,20 @@ final class OpenTransactions {
         return producers.isEmpty();
     }
 
-    /// The partitions that the group has offsets for in any of them.
+    /// Returns the partitions for which the group has offsets in any open transaction.
     Set<TopicPartition> partitions(String groupId) {
         var partitions = new LinkedHashSet<TopicPartition>();
         of(groupId).values().forEach(o -> partitions.addAll(o.of(groupId).keySet()));
         return partitions;
     }
 
-    /// The groups with offsets in open transactions. A view; not to be held across a change.
+    /// Returns the groups with offsets in open transactions, as a live view that must not be held
+    /// across a change.
     Set<String> groupIds() {
         return groups.view().keySet();
     }
 
-    /// The open transactions that have offsets of the group.
+    /// Returns the open transactions that contain offsets of the group.
     List<OffsetTable> tables(String groupId) {
         return List.copyOf(of(groupId).values());
     }

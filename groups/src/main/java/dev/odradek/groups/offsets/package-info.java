@@ -1,5 +1,5 @@
-/// Committed offsets: commits of members and of those who belong to no group, commits inside of
-/// transactions, what fetches see of them, and their end by age or with their topic.
+/// Committed offsets: commits by members and by standalone consumers, transactional commits,
+/// fetches, expiration, and deletion together with the topic.
 ///
 /// Files: records of types 0 and 1 (OffsetCommit) in `__consumer_offsets`.
 ///

@@ -2,15 +2,16 @@ package dev.odradek.groups.shard;
 
 import dev.odradek.wire.ErrorCode;
 
-/// How clients of a coordinator are told that its records could not be written: in codes that they
-/// look for the coordinator again with, or try again.
+/// Translates the errors of a coordinator's log appends into errors that make clients retry or
+/// rediscover the coordinator.
 public final class AppendErrors {
     private AppendErrors() {}
 
     /// Source: Kafka 4.3.1 CoordinatorOperationExceptionHelper.
     public static ErrorCode toClient(ErrorCode error) {
         return switch (error) {
-            // Of the transaction's coordinator: older clients do not expect it here.
+            // This error comes from the transaction coordinator, and older clients do not expect it
+            // here.
             case NETWORK_EXCEPTION -> ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
             case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT ->
                     ErrorCode.COORDINATOR_NOT_AVAILABLE;

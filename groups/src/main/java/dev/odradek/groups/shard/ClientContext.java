@@ -2,17 +2,18 @@ package dev.odradek.groups.shard;
 
 /// The client that sent a request.
 public interface ClientContext {
-    /// As the request's header has it; empty when it has none.
+    /// Returns the client ID from the request header, or an empty string if it has none.
     String clientId();
 
-    /// `/127.0.0.1`: DescribeGroups shows it, and the records of groups keep it.
+    /// Returns the host in the form `/127.0.0.1`, as shown by DescribeGroups and stored in group
+    /// records.
     String clientHost();
 
     /// The version of the request.
     int apiVersion();
 
-    /// Whether this very broker asks. Nothing else waits behind its answer, as it would on a
-    /// connection.
+    /// Returns whether the request comes from this broker itself. Unlike on a connection, no other
+    /// request is then blocked behind the response.
     default boolean isThisBroker() {
         return false;
     }

@@ -2,12 +2,11 @@ package dev.odradek.groups.shard;
 
 import dev.odradek.wire.ErrorCode;
 
-/// What a shard does once the records of a decision are committed, or once it is known that they
-/// were not written.
+/// Called when the records of an operation are committed or are known to have failed.
 @FunctionalInterface
 public interface CommitCallback {
-    /// @param error [ErrorCode#NONE] when the records are committed, else why they are not in the
-    ///   log
-    /// @param next takes what follows
+    /// @param error [ErrorCode#NONE] if the records are committed, otherwise the reason that they
+    ///   are not in the log
+    /// @param next collects the outcome of the callback
     void onCommit(ErrorCode error, CoordinatorResult next);
 }

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one decision of a shard results in: records, responses, timers. The decision fills it, and
-/// [ShardCore] acts on it afterwards.
+/// The outcome of one shard operation: records, responses and timer changes. The operation fills it
+/// in, and [ShardCore] applies it afterwards.
 ///
-/// The records are written in one batch, so that a crash or a failover keeps all of them or none. A
-/// decision whose records do not fit into a batch fails, unless it calls [#allowSplit].
+/// The records are written in one batch, so a crash or failover keeps all of them or none. An
+/// operation whose records do not fit into a batch fails, unless it calls [#allowSplit].
 public final class CoordinatorResult {
     record Timer(TimerKey key, long delayMs) {
         static final long CANCELLED = -1;
@@ -18,7 +18,7 @@ public final class CoordinatorResult {
     /// @param startsUnit whether a batch may end before this record
     record Appended(CoordinatorRecord record, boolean isReplayed, boolean startsUnit) {}
 
-    /// @param response null when the answer is `error`
+    /// @param response null if the request fails with `error`
     record Response<R>(ResponseFuture<R> future, @Nullable R response, ErrorCode error) {
         void send() {
             if (response == null) {
@@ -41,19 +41,19 @@ public final class CoordinatorResult {
         this.nowMs = nowMs;
     }
 
-    /// The wall time of the decision, in milliseconds.
+    /// Returns the wall-clock time of the operation, in milliseconds.
     public long nowMs() {
         return nowMs;
     }
 
-    /// A record to write; the shard gets it by [CoordinatorShard#replay] when the decision is made.
+    /// Adds a record to write. It is applied through [CoordinatorShard#replay] when the operation
+    /// returns.
     public void append(CoordinatorRecord record) {
         records.add(new Appended(record, true, startsUnit()));
     }
 
-    /// Lets the records that are appended from now on be spread over several batches if the
-    /// decision does not fit into one. For records that are independent of each other and unbounded
-    /// in number, such as tombstones of offsets.
+    /// Allows the records appended after this call to span several batches if they do not fit into
+    /// one. Intended for an unbounded number of independent records, such as offset tombstones.
     public void allowSplit() {
         maySplit = true;
     }
@@ -71,28 +71,29 @@ public final class CoordinatorResult {
         return maySplit || records.isEmpty();
     }
 
-    /// How many records there are to write so far.
+    /// Returns the number of records appended so far.
     public int recordCount() {
         return records.size();
     }
 
-    /// A record to write whose meaning the shard's state has already.
+    /// Adds a record to write that is already reflected in the shard's state.
     public void appendWithoutReplay(CoordinatorRecord record) {
         records.add(new Appended(record, false, startsUnit()));
     }
 
-    /// Gives `response` once all that was appended so far, by this decision too, is committed.
+    /// Sends `response` once all records appended so far, including those of this operation, are
+    /// committed.
     public <R> void complete(ResponseFuture<R> future, R response) {
         responses.add(new Response<>(future, response, ErrorCode.NONE));
     }
 
-    /// As [#complete], with an error in the shape of the API.
+    /// Like [#complete], but sends the API's error response.
     public void fail(ResponseFuture<?> future, ErrorCode error) {
         responses.add(new Response<>(future, null, error));
     }
 
-    /// Goes on when this decision's records, or without any all that was appended before, are
-    /// committed or lost; before the responses are given.
+    /// Registers a callback that runs when this operation's records (or, if it has none, all
+    /// earlier records) are committed or lost. Callbacks run before the responses are sent.
     public void whenCommitted(CommitCallback next) {
         callbacks.add(next);
     }
@@ -106,9 +107,9 @@ public final class CoordinatorResult {
         timers.add(new Timer(key, Timer.CANCELLED));
     }
 
-    /// Something that an operator has to know, and that no client did: one line, without a full
-    /// stop. Names of clients may stand in it as they are. It is heard of decisions that a timer
-    /// began.
+    /// Adds a line to the server log, for an event that no client caused. Pass a single line
+    /// without a final period; client-supplied names need no escaping. Only lines from operations
+    /// started by a timer are logged.
     public void tell(String line) {
         news.add(line);
     }

@@ -3,32 +3,32 @@ package dev.odradek.groups.shard;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 
-/// The state of a coordinator for one partition of its internal topic, and the rules on it.
-/// Everything it knows that must outlive a process comes to it through [#replay]; everything else
-/// (who waits, which timers run) is lost with the shard. What can be asked of it is in a table of
-/// [Operation]s.
+/// The state and logic of a coordinator for one partition of its internal topic. All durable state
+/// is applied through [#replay]; other state, such as pending requests and timers, is lost with the
+/// shard. A table of [Operation]s defines the requests that it serves.
 public interface CoordinatorShard {
-    /// Takes in a record.
+    /// Applies a record.
     ///
-    /// @param offset of the record in the log; while it is not appended yet, the offset it is
-    ///   expected to get
-    /// @param producerId of the transaction it is part of, or -1
+    /// @param offset the record's offset in the log, or its expected offset if it has not been
+    ///   appended yet
+    /// @param producerId the producer ID of the record's transaction, or -1
     void replay(long offset, long producerId, CoordinatorRecord record);
 
     /// Ends the open transaction of `producerId`.
     void replayMarker(long producerId, boolean committed);
 
-    /// All of the log is replayed: start timers.
+    /// Called when the whole log has been replayed, so that the shard can start its timers.
     void onLoaded(CoordinatorResult result);
 
-    /// Another node has the partition now, or nobody: answer everyone who waits.
+    /// Called when this node no longer leads the partition. The shard must complete all pending
+    /// requests.
     void onUnloaded(CoordinatorResult result);
 
-    /// The timer under `key` ran out.
+    /// Called when the timer for `key` expires.
     void onTimer(TimerKey key, CoordinatorResult result);
 
-    /// Topics are gone, and what is known about them with them.
+    /// Called when topics are deleted, so that the shard can delete its state for them.
     ///
-    /// @param deleted topic ids by name
+    /// @param deleted topic IDs by name
     void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result);
 }

@@ -1,18 +1,19 @@
 package dev.odradek.groups.shard;
 
-/// The timers of one shard, held by whoever has a clock.
+/// The timers of one shard, implemented by the shard's owner, which has the clock.
 public interface CoordinatorTimer {
-    /// Has the shard called with `key` after `delayMs`, at least 0; replaces a timer under the same
-    /// key.
+    /// Schedules a call to the shard with `key` after `delayMs`, which is at least 0. Replaces any
+    /// timer with the same key.
     void schedule(TimerKey key, long delayMs);
 
-    /// Moves a running timer further away. Any thread.
+    /// Extends a running timer. May be called on any thread.
     ///
-    /// @return false when that is not possible, or not further away: then the shard has to decide
+    /// @return false if the timer cannot be extended or the new deadline is not later, in which
+    ///   case the shard must process the request
     default boolean postpone(TimerKey key, long delayMs) {
         return false;
     }
 
-    /// Forgets the timer under `key`, if there is one.
+    /// Cancels the timer for `key`, if any.
     void cancel(TimerKey key);
 }

@@ -2,9 +2,9 @@ package dev.odradek.groups.shard;
 
 import org.jspecify.annotations.Nullable;
 
-/// A record's bytes, ready to be written. Nobody changes the arrays.
+/// A serialized record, ready to be written. The arrays must not be modified.
 ///
-/// @param value null in a tombstone
+/// @param value null for a tombstone
 public record EncodedRecord(byte[] key, byte @Nullable [] value) {
     public int sizeBytes() {
         return key.length + (value == null ? 0 : value.length);

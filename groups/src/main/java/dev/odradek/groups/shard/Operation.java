@@ -6,13 +6,14 @@ import dev.odradek.wire.codec.Message;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One API of a coordinator: how a request tells which shard it belongs to, and what decides there.
+/// One API of a coordinator: how to route a request to its shard, and how the shard handles it.
 ///
-/// @param <S> the shard
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <S> the shard type
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class Operation<S, Q extends Message, R extends Message> {
-    /// Decides, and completes `future` through `result`: now, or in a later decision.
+    /// Handles a request and completes `future` through `result`, either now or in a later
+    /// operation.
     public interface Decision<S, Q, R> {
         void decide(
                 S shard,
@@ -22,15 +23,15 @@ public final class Operation<S, Q extends Message, R extends Message> {
                 CoordinatorResult result);
     }
 
-    /// Finds what is wrong with a request whoever coordinates it.
+    /// Validation that needs no coordinator state.
     public interface Check<Q> {
-        /// @return [ErrorCode#NONE] when the shard may decide
+        /// @return [ErrorCode#NONE] if the request may proceed to the shard
         ErrorCode check(Q request, int apiVersion);
     }
 
-    /// Answers in place of the shard, on any thread.
+    /// Serves a request on any thread, bypassing the shard's queue.
     public interface Shortcut<S, Q, R> {
-        /// @return null when the shard has to decide
+        /// @return the response, or null if the shard must process the request
         @Nullable StandingAnswer<R> answer(S shard, ClientContext client, Q request);
     }
 
@@ -46,42 +47,43 @@ public final class Operation<S, Q extends Message, R extends Message> {
         this.errorReply = api::errorReply;
     }
 
-    /// Has requests checked before their shard is looked for. Only while the table is made.
+    /// Sets the validation that runs before the shard is looked up. Call only while building the
+    /// table.
     public Operation<S, Q, R> checkedBy(Check<Q> newCheck) {
         check = newCheck;
         return this;
     }
 
-    /// Spares the shard requests that change nothing. Only while the table is made.
+    /// Sets a fast path for requests that change no state. Call only while building the table.
     public Operation<S, Q, R> shortenedBy(Shortcut<S, Q, R> newShortcut) {
         shortcut = newShortcut;
         return this;
     }
 
-    /// For an API whose clients expect errors in another shape than [Api#errorReply] gives. Only
-    /// while the table is made.
+    /// Sets the error response factory, for an API whose clients expect something other than
+    /// [Api#errorReply]. Call only while building the table.
     public Operation<S, Q, R> failingWith(Api.ErrorReplyFactory<Q, R> newErrorReply) {
         errorReply = newErrorReply;
         return this;
     }
 
-    /// What the request is about, and by which its shard is found: a group id, a transactional id
-    /// or a share partition.
+    /// Returns the key that routes the request to its shard: a group ID, a transactional ID or a
+    /// share partition.
     public String key(Q request) {
         return key.apply(request);
     }
 
-    /// As [Check#check].
+    /// See [Check#check].
     public ErrorCode check(Q request, int apiVersion) {
         return check.check(request, apiVersion);
     }
 
-    /// As [Shortcut#answer].
+    /// See [Shortcut#answer].
     @Nullable StandingAnswer<R> standingAnswer(S shard, ClientContext client, Q request) {
         return shortcut.answer(shard, client, request);
     }
 
-    /// As [Decision#decide].
+    /// See [Decision#decide].
     public void decide(
             S shard,
             ClientContext client,
@@ -91,7 +93,7 @@ public final class Operation<S, Q extends Message, R extends Message> {
         decision.decide(shard, client, request, future, result);
     }
 
-    /// The response when the shard does not give one.
+    /// Builds the response for a request that failed without a response from the shard.
     public R errorReply(Q request, int apiVersion, ErrorCode error) {
         return errorReply.reply(request, (short) apiVersion, error);
     }

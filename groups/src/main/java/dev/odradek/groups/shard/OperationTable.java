@@ -7,20 +7,20 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/// All that can be asked of one kind of coordinator.
+/// The operations that one coordinator type supports.
 ///
-/// @param <S> its shard
+/// @param <S> the shard type
 public final class OperationTable<S> {
-    /// Decides on a request that is answered at once.
+    /// Handles a request and returns its response directly.
     public interface ImmediateDecision<S, Q, R> {
         R decide(S shard, ClientContext client, Q request, CoordinatorResult result);
     }
 
     private final Map<ApiKey, Operation<S, ?, ?>> byKey = new EnumMap<>(ApiKey.class);
 
-    /// Adds an API whose decisions are the response.
+    /// Registers an API whose handler returns the response.
     ///
-    /// @param key as [Operation#key]
+    /// @param key see [Operation#key]
     public <Q extends Message, R extends Message> Operation<S, Q, R> on(
             Api<Q, R> api, Function<Q, String> key, ImmediateDecision<S, Q, R> decision) {
         return onDeferred(
@@ -30,20 +30,20 @@ public final class OperationTable<S> {
                         result.complete(future, decision.decide(shard, client, request, result)));
     }
 
-    /// Adds an API that every shard answers for its part.
+    /// Registers an API that is sent to every shard, each of which responds for its own state.
     public <Q extends Message, R extends Message> Operation<S, Q, R> onEveryShard(
             Api<Q, R> api, ImmediateDecision<S, Q, R> decision) {
         return on(
                 api,
                 _ -> {
-                    throw new IllegalStateException(api + " is asked of every shard");
+                    throw new IllegalStateException(api + " has no routing key because it is sent to every shard");
                 },
                 decision);
     }
 
-    /// Adds an API whose responses may have to wait for other requests, or for timers.
+    /// Registers an API whose responses may wait for other requests or for timers.
     ///
-    /// @param key as [Operation#key]
+    /// @param key see [Operation#key]
     public <Q extends Message, R extends Message> Operation<S, Q, R> onDeferred(
             Api<Q, R> api, Function<Q, String> key, Operation.Decision<S, Q, R> decision) {
         var operation = new Operation<>(api, key, decision);
@@ -51,12 +51,12 @@ public final class OperationTable<S> {
         return operation;
     }
 
-    /// @throws IllegalArgumentException when nothing decides on `api`
-    @SuppressWarnings("unchecked") // onDeferred() keeps the types together
+    /// @throws IllegalArgumentException if no operation is registered for `api`
+    @SuppressWarnings("unchecked") // onDeferred() ensures that the types match
     public <Q extends Message, R extends Message> Operation<S, Q, R> of(Api<Q, R> api) {
         Operation<S, ?, ?> operation = byKey.get(api.key());
         if (operation == null) {
-            throw new IllegalArgumentException("no coordinator here decides on " + api);
+            throw new IllegalArgumentException("no coordinator operation is registered for " + api);
         }
         return (Operation<S, Q, R>) operation;
     }

@@ -2,12 +2,12 @@ package dev.odradek.groups.shard;
 
 import java.util.function.Consumer;
 
-/// The way back into a shard for what it asked of others.
+/// Lets a shard continue on its own queue after an asynchronous call.
 @FunctionalInterface
 public interface Reentry {
-    /// Has the shard decide once more, after the decisions that wait already; from any thread.
+    /// Enqueues an operation on the shard, after those already queued. May be called on any thread.
     ///
-    /// @param waiting who waits for this decision; fails when the shard is gone by then, and the
-    ///   decision with it
+    /// @param waiting the future that depends on the operation; if the shard has been unloaded, it
+    ///   fails and the operation does not run
     void decide(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision);
 }

@@ -2,9 +2,9 @@ package dev.odradek.groups.shard;
 
 import dev.odradek.wire.ErrorCode;
 
-/// Where the response to a request goes. Exactly one of the two methods is called, once.
+/// Receives the response to a request. Exactly one of the two methods is called, exactly once.
 public interface ResponseFuture<R> {
-    /// For decisions that nobody asked for.
+    /// Discards the response, for operations that no client requested.
     ResponseFuture<Object> NOBODY =
             new ResponseFuture<>() {
                 @Override
@@ -14,10 +14,10 @@ public interface ResponseFuture<R> {
                 public void fail(ErrorCode error) {}
             };
 
-    /// The response as decided.
+    /// Delivers the shard's response.
     void complete(R response);
 
-    /// The shard could not decide, or what it decided could not be made durable: the client hears
-    /// `error` in the shape of the API.
+    /// Fails the request because the shard could not process it or its records could not be made
+    /// durable. The client receives `error` in the API's error response.
     void fail(ErrorCode error);
 }

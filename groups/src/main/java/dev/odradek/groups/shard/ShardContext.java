@@ -2,14 +2,16 @@ package dev.odradek.groups.shard;
 
 import java.util.function.LongConsumer;
 
-/// What a shard gets from its owner.
+/// The services that a shard receives from its owner.
 ///
-/// @param undo where it notes its changes
-/// @param leaderEpoch in which its partition is led; others tell older coordinators by it
-/// @param reentry its way back from others
-/// @param discard has the records below an offset deleted, for which others must be committed
+/// @param undo the undo log in which the shard records its changes
+/// @param leaderEpoch the leader epoch of the shard's partition, by which other components
+///   recognize a stale coordinator
+/// @param reentry lets the shard continue after an asynchronous call
+/// @param discard deletes the records below an offset; the records that supersede them must be
+///   committed
 public record ShardContext(UndoLog undo, int leaderEpoch, Reentry reentry, LongConsumer discard) {
-    /// For a shard whose log is compacted.
+    /// Creates the context of a shard whose log is compacted.
     public ShardContext(UndoLog undo, int leaderEpoch, Reentry reentry) {
         this(undo, leaderEpoch, reentry, _ -> {});
     }

@@ -11,22 +11,24 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one shard of a coordinator, without log, clock or thread: takes what the shard decides, and
-/// gives the responses once the records behind them are committed.
+/// Runs one shard of a coordinator, with no log, clock or thread of its own. It applies the results
+/// of the shard's operations and sends the responses once the records that they depend on are
+/// committed.
 ///
 /// ```
 /// LOADING --loaded--> ACTIVE --unload--> UNLOADED
 ///    \-----------------unload--------------/
 /// ```
 ///
-/// While active, each decision leaves records in [#pending], which the owner writes in batches that
-/// end only where [#pendingUnitEnd] allows, and reports by [#appended] or [#appendFailed].
-/// Responses wait until everything written before them is committed ([#committed]); those of
-/// decisions without records wait for nothing when nothing is in flight. So nobody is told what a
-/// failover could take back.
+/// While the shard is active, each operation leaves its records in [#pending]. The owner writes
+/// them in batches that end only where [#pendingUnitEnd] allows, and reports the outcome through
+/// [#appended] or [#appendFailed]. A response waits until all earlier records are committed
+/// ([#committed]); if there are none pending or in flight, it is sent immediately. A client
+/// therefore never sees state that a failover could roll back.
 ///
-/// Memory runs ahead of the log by the pending batch; when that batch cannot be appended the
-/// replayed part is undone, and the shard hears of the rest by [CoordinatorResult#whenCommitted].
+/// The in-memory state is ahead of the log by the pending batch. If that batch cannot be appended,
+/// the replayed changes are undone, and the shard handles any other changes in its
+/// [CoordinatorResult#whenCommitted] callbacks.
 @OwnedBy("coordinator queue")
 public final class ShardCore<S extends CoordinatorShard> {
     enum Phase {
@@ -43,7 +45,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             List<CoordinatorResult.Response<?>> responses,
             List<CommitCallback> callbacks) {}
 
-    /// What bounds a shard.
+    /// The limits of a shard.
     ///
     /// @param batch limits the records that must be written together
     /// @param commitTimeoutMs how long a response waits for a commit before the request fails with
@@ -81,7 +83,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     private List<CommitCallback> pendingCallbacks = new ArrayList<>();
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
 
-    /// @param undo the one in which `shard` notes its changes
+    /// @param undo the undo log in which `shard` records its changes
     public ShardCore(
             S shard, UndoLog undo, CoordinatorTimer timers, RecordCodec codec, Limits limits) {
         this.shard = shard;
@@ -92,21 +94,21 @@ public final class ShardCore<S extends CoordinatorShard> {
     }
 
     public void replay(long offset, long producerId, CoordinatorRecord record) {
-        Invariant.check(phase == Phase.LOADING, "replay into a shard that is %s", phase);
+        Invariant.check(phase == Phase.LOADING, "cannot replay into a shard in phase %s", phase);
         shard.replay(offset, producerId, record);
     }
 
     public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(phase == Phase.LOADING, "replay into a shard that is %s", phase);
+        Invariant.check(phase == Phase.LOADING, "cannot replay into a shard in phase %s", phase);
         shard.replayMarker(producerId, committed);
     }
 
-    /// The log is replayed to its end.
+    /// Activates the shard after its log has been replayed to the end.
     ///
-    /// @param logEndOffset the offset the next record gets
+    /// @param logEndOffset the offset of the next record
     /// @param committedUntil the high watermark
     public void loaded(long nowMs, long logEndOffset, long committedUntil) {
-        Invariant.check(phase == Phase.LOADING, "a shard that is %s was loaded", phase);
+        Invariant.check(phase == Phase.LOADING, "cannot finish loading a shard in phase %s", phase);
         phase = Phase.ACTIVE;
         nextOffset = logEndOffset;
         this.committedUntil = committedUntil;
@@ -117,24 +119,25 @@ public final class ShardCore<S extends CoordinatorShard> {
         decide(nowMs, (_, result) -> shard.onLoaded(result));
     }
 
-    /// Lets the shard decide. When it throws, what it replayed is taken back and the exception goes
-    /// on to the caller, who answers.
+    /// Runs an operation on the shard. If it throws, its replayed changes are undone and the
+    /// exception propagates to the caller, which must send the response.
     public void decide(long nowMs, BiConsumer<S, CoordinatorResult> decision) {
         decide(nowMs, NO_TRANSACTION, decision);
     }
 
-    /// As [#decide(long, BiConsumer)], for records that are a part of a producer's transaction:
-    /// they are pending alone, and so is what comes next.
+    /// Like [#decide(long, BiConsumer)], for records that belong to a producer's transaction. They
+    /// form a batch of their own, so no other records may be pending before or after them until
+    /// they are appended.
     public void decideInTransaction(
             long nowMs, long producerId, BiConsumer<S, CoordinatorResult> decision) {
-        Invariant.check(pending.isEmpty(), "a transaction's records are a batch of their own");
+        Invariant.check(pending.isEmpty(), "transactional records must form a batch of their own");
         decide(nowMs, producerId, decision);
     }
 
-    /// Answers in place of the shard where that changes nothing. Any thread, while the shard is
-    /// active.
+    /// Tries to serve a request that changes no state on the fast path. May be called on any thread
+    /// while the shard is active.
     ///
-    /// @return null when the shard has to decide
+    /// @return the response, or null if the shard must process the request
     public <Q extends Message, R extends Message> @Nullable R answerAtOnce(
             Operation<S, Q, R> operation, ClientContext client, Q request) {
         StandingAnswer<R> answer = operation.standingAnswer(shard, client, request);
@@ -144,7 +147,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     }
 
     private void decide(long nowMs, long producerId, BiConsumer<S, CoordinatorResult> decision) {
-        Invariant.check(phase == Phase.ACTIVE, "a shard that is %s cannot decide", phase);
+        Invariant.check(phase == Phase.ACTIVE, "cannot run an operation on a shard in phase %s", phase);
         var result = new CoordinatorResult(nowMs);
         int mark = undo.mark();
         int pendingBefore = pending.size();
@@ -158,14 +161,14 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
-    /// Ends the transaction of a producer. Its marker is to be written next, while nothing is
-    /// pending, and reported like pending records.
+    /// Ends a producer's transaction. Nothing may be pending; the owner must write the marker next
+    /// and report the outcome as it does for pending records.
     ///
     /// @param future completes when the marker is committed
     public void endTransaction(
             long producerId, boolean committed, ResponseFuture<ErrorCode> future) {
-        Invariant.check(phase == Phase.ACTIVE, "a shard that is %s cannot decide", phase);
-        Invariant.check(pending.isEmpty(), "a marker comes after the records before it");
+        Invariant.check(phase == Phase.ACTIVE, "cannot end a transaction on a shard in phase %s", phase);
+        Invariant.check(pending.isEmpty(), "pending records must be appended before a transaction marker");
         int mark = undo.mark();
         try {
             shard.replayMarker(producerId, committed);
@@ -177,7 +180,7 @@ public final class ShardCore<S extends CoordinatorShard> {
                 new CoordinatorResult.Response<>(future, ErrorCode.NONE, ErrorCode.NONE));
     }
 
-    /// @return what an operator has to know of it, for a log: lines that may hold text from clients
+    /// @return the lines to write to the server log, which may contain client-supplied text
     public List<String> onTimer(long nowMs, TimerKey key) {
         List<String> news = new ArrayList<>();
         if (phase == Phase.ACTIVE) {
@@ -195,27 +198,28 @@ public final class ShardCore<S extends CoordinatorShard> {
         return news;
     }
 
-    /// Records that wait to be appended, in order. Empty when there is nothing to do.
+    /// Returns the records waiting to be appended, in order.
     public List<EncodedRecord> pending() {
         return pending;
     }
 
-    /// The end, exclusive, of the pending records that must share a batch with the one at `index`.
+    /// Returns the exclusive end index of the pending records that must share a batch with the
+    /// record at `index`.
     public int pendingUnitEnd(int index) {
         int next = unitStarts.nextSetBit(index + 1);
         return next < 0 ? pending.size() : next;
     }
 
-    /// The size of all that is pending.
+    /// Returns the total size of the pending records.
     public int pendingBytes() {
         return pendingBytes;
     }
 
-    /// The pending records are in the log.
+    /// Reports that the pending records were appended to the log.
     ///
-    /// @param lastOffset of the last of them
+    /// @param lastOffset the offset of the last record
     public void appended(long nowMs, long lastOffset) {
-        Invariant.check(isPending(), "nothing was pending");
+        Invariant.check(isPending(), "an append was reported while nothing was pending");
         nextOffset = lastOffset + 1;
         undo.forget();
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
@@ -225,11 +229,11 @@ public final class ShardCore<S extends CoordinatorShard> {
         completeCommitted(nowMs);
     }
 
-    /// The pending records are not in the log and never will be.
+    /// Reports that the pending records were not appended and never will be.
     ///
-    /// @param cause what the log said; clients hear it in the words of a coordinator
+    /// @param cause the append error, which is translated into a coordinator error for clients
     public void appendFailed(long nowMs, ErrorCode cause) {
-        Invariant.check(isPending(), "nothing was pending");
+        Invariant.check(isPending(), "a failed append was reported while nothing was pending");
         ErrorCode error = AppendErrors.toClient(cause);
         undo.revertTo(0);
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
@@ -239,7 +243,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         responses.forEach(response -> response.future().fail(error));
     }
 
-    /// Everything below `committedUntil` is committed.
+    /// Reports that all records below `committedUntil` are committed.
     public void committed(long nowMs, long committedUntil) {
         if (phase != Phase.ACTIVE || committedUntil <= this.committedUntil) {
             return;
@@ -248,7 +252,8 @@ public final class ShardCore<S extends CoordinatorShard> {
         completeCommitted(nowMs);
     }
 
-    /// The partition is not led here any more. Everyone who waits is sent away.
+    /// Unloads the shard because this node no longer leads the partition. All pending requests
+    /// fail.
     public void unload(long nowMs) {
         if (phase == Phase.ACTIVE) {
             var result = new CoordinatorResult(nowMs);
@@ -267,12 +272,12 @@ public final class ShardCore<S extends CoordinatorShard> {
         phase = Phase.UNLOADED;
     }
 
-    /// Whether records, or a marker, are on their way into the log.
+    /// Returns whether records or a marker are waiting to be appended.
     public boolean isPending() {
         return !pending.isEmpty() || !pendingResponses.isEmpty();
     }
 
-    /// @param mark of the undo log before the decision
+    /// @param mark the position of the undo log before the operation
     private void apply(CoordinatorResult result, long producerId, int mark) {
         List<EncodedRecord> encoded = encode(result);
         boolean isOneUnit = encoded.isEmpty() || limits.batch().surelyFits(encoded);
@@ -322,7 +327,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         return encoded;
     }
 
-    /// Whether each run of records that must stay together fits into a batch.
+    /// Returns whether each run of records that must stay together fits into a batch.
     private boolean admitsUnits(
             List<CoordinatorResult.Appended> records, List<EncodedRecord> encoded) {
         int start = 0;
@@ -385,7 +390,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         if (nextDeadlineMs != Long.MAX_VALUE) {
             timers.schedule(COMMIT_TIMEOUT, nextDeadlineMs - nowMs);
         } else if (!inFlight.isEmpty()) {
-            // Responses may still be added to what is in flight.
+            // More responses may still be attached to the in-flight records.
             timers.schedule(COMMIT_TIMEOUT, limits.commitTimeoutMs());
         }
     }

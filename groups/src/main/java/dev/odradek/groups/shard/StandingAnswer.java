@@ -1,8 +1,8 @@
 package dev.odradek.groups.shard;
 
-/// What a shard would answer without deciding anything: all that the request does is to put off a
-/// timer. So any thread may answer it.
+/// The response to a request whose only effect is to extend a timer. Such a request can be served
+/// on any thread.
 ///
-/// @param timer that runs now; without it the shard has to decide
-/// @param delayMs when it is to run out, from now on
+/// @param timer the timer to extend; if it is not running, the shard must process the request
+/// @param delayMs the new delay of the timer, from now
 public record StandingAnswer<R>(R response, TimerKey timer, long delayMs) {}

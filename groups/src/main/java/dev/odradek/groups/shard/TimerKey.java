@@ -1,5 +1,5 @@
 package dev.odradek.groups.shard;
 
-/// Names a timer of a shard: at most one timer runs under a key. Implemented by records, since it
-/// is looked up by value.
+/// Identifies a timer of a shard. At most one timer runs per key. Implementations are records,
+/// because keys are compared by value.
 public interface TimerKey {}

@@ -2,14 +2,14 @@ package dev.odradek.groups.shard;
 
 import java.util.ArrayList;
 
-/// The way back from changes whose records are not in the log yet. A shard notes the inverse of
-/// each change that a replay makes; [ShardCore] forgets them once the records are appended, or
-/// plays them backwards when they could not be.
+/// Reverts changes whose records are not in the log yet. A shard records the inverse of each
+/// replayed change. [ShardCore] discards the inverses once the records are appended, or runs them
+/// in reverse order if the append fails.
 public final class UndoLog {
     private final ArrayList<Runnable> inverses = new ArrayList<>();
     private boolean recording;
 
-    /// @param inverse puts back what was there before; called at most once, newest first
+    /// @param inverse restores the previous state; run at most once, newest first
     public void note(Runnable inverse) {
         if (recording) {
             inverses.add(inverse);
@@ -20,7 +20,7 @@ public final class UndoLog {
         return recording;
     }
 
-    /// Off while a log is loaded: there is no way back from that.
+    /// Enables or disables recording. It is off during loading, which is never undone.
     void record(boolean on) {
         recording = on;
     }

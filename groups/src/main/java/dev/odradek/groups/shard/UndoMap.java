@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A map whose changes can be taken back. Iterates in the order of first insertion.
+/// A map whose changes can be undone. Iterates in the order of first insertion.
 public final class UndoMap<K, V> {
     private final UndoLog undo;
     private final Map<K, V> entries = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ public final class UndoMap<K, V> {
         return entries.size();
     }
 
-    /// @return what was there before
+    /// @return the previous value, or null
     public @Nullable V put(K key, V value) {
         V before = entries.put(key, value);
         if (undo.isRecording()) {
@@ -39,7 +39,7 @@ public final class UndoMap<K, V> {
         return before;
     }
 
-    /// @return what was there before
+    /// @return the previous value, or null
     public @Nullable V remove(K key) {
         V before = entries.remove(key);
         if (before != null && undo.isRecording()) {
@@ -48,7 +48,7 @@ public final class UndoMap<K, V> {
         return before;
     }
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     public Map<K, V> view() {
         return Collections.unmodifiableMap(entries);
     }

@@ -1,6 +1,6 @@
 package dev.odradek.groups.shard;
 
-/// A value whose changes can be taken back.
+/// A value whose changes can be undone.
 public final class UndoValue<V> {
     private final UndoLog undo;
     private V value;

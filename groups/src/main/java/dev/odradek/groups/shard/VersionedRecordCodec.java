@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
-/// Records as Kafka's coordinators write them.
+/// The record format of Kafka's coordinators.
 ///
 /// ```
 /// key:   type (int16), key of that type
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 public abstract class VersionedRecordCodec implements RecordCodec {
     private static final int TYPICAL_BYTES = 128;
 
-    /// Reads what follows the type in a key.
+    /// Reads the part of a key after the type.
     ///
-    /// @return null when the type is not known
+    /// @return the key, or null if the type is unknown
     protected abstract @Nullable Message readKey(MessageReader reader, short type);
 
-    /// Reads what follows the version in a value.
+    /// Reads the part of a value after the version.
     ///
-    /// @param type that of the key
-    /// @return null when the version is to be passed over
+    /// @param type the type of the key
+    /// @return the value, or null if records of this version are to be skipped
     protected abstract @Nullable Message readValue(MessageReader reader, short type, short version);
 
     @Override

@@ -1,14 +1,15 @@
-/// One shard of a coordinator, without log, clock or thread, and the same for every kind of
-/// coordinator. What a partition of an internal topic says is replayed into a
-/// [dev.odradek.groups.shard.CoordinatorShard]. A table of [dev.odradek.groups.shard.Operation]s
-/// says what can be asked of it. What it decides is collected in a
-/// [dev.odradek.groups.shard.CoordinatorResult], and [dev.odradek.groups.shard.ShardCore] keeps the
-/// responses back until the records behind them are committed. Whoever owns a shard appends its
-/// records, tells it of commits and runs its timers.
+/// The shard framework shared by all coordinator types. It has no log, clock or thread of its own.
+/// The records of an internal topic partition are replayed into a
+/// [dev.odradek.groups.shard.CoordinatorShard], and a table of
+/// [dev.odradek.groups.shard.Operation]s defines the requests that it serves. The outcome of each
+/// operation is collected in a [dev.odradek.groups.shard.CoordinatorResult], and
+/// [dev.odradek.groups.shard.ShardCore] defers the responses until the records that they depend on
+/// are committed. The shard's owner appends its records, notifies it of commits and runs its
+/// timers.
 ///
 /// Files: none; the records belong to the internal topic's partition.
 ///
-/// Threads: none of its own; a shard is called by one owner, a task queue.
+/// Threads: none of its own; a shard is called by a single owner, a task queue.
 @NullMarked
 package dev.odradek.groups.shard;
 

@@ -44,7 +44,7 @@ final class RequestOrder {
         lane.sendReady();
     }
 
-    /// Notes the response to a submitted request.
+    /// Records that a submitted request has completed.
     void onComplete(String groupId) {
         Lane lane = requireNonNull(lanes.get(groupId));
         lane.inFlight--;

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A share group as its records tell of it.
+/// The state of a share group, built from its records.
 ///
-/// Source of the answers: Kafka 4.3.1 ShareGroup.
+/// Source of the results: Kafka 4.3.1 ShareGroup.
 @OwnedBy("coordinator queue")
 public final class ShareGroup extends HeartbeatGroup {
     private final String groupId;
@@ -33,11 +33,11 @@ public final class ShareGroup extends HeartbeatGroup {
     private final UndoValue<GroupEpochs> epochs;
     private final UndoValue<StatePartitions> state;
 
-    /// The latest initialization of each partition, until it has succeeded. Not in the log: the
-    /// next coordinator starts again with the current group epoch.
+    /// The latest initialization of each partition, until it succeeds. Not persisted: the next
+    /// coordinator starts over with the current group epoch.
     private final UndoMap<SharePartitionKey, Initialization> pending;
 
-    /// Wall time of the last [StateKeeping#audit].
+    /// The wall-clock time of the last [StateKeeping#audit].
     private long auditedMs;
 
     ShareGroup(String groupId, UndoLog undo) {
@@ -49,7 +49,7 @@ public final class ShareGroup extends HeartbeatGroup {
         pending = new UndoMap<>(undo);
     }
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     Collection<ShareMember> members() {
         return members.view().values();
     }
@@ -58,7 +58,7 @@ public final class ShareGroup extends HeartbeatGroup {
         return members.get(memberId);
     }
 
-    /// Adds a member or takes the place of what was known of it.
+    /// Adds a member or replaces its previous state.
     void put(ShareMember member) {
         members.put(member.memberId(), member);
     }
@@ -67,7 +67,7 @@ public final class ShareGroup extends HeartbeatGroup {
         members.remove(memberId);
     }
 
-    /// All that members read.
+    /// Returns the subscribed topics of all members.
     Set<String> topics() {
         var topics = new HashSet<String>();
         members().forEach(member -> topics.addAll(member.profile().topics()));
@@ -82,12 +82,13 @@ public final class ShareGroup extends HeartbeatGroup {
         epochs.set(newEpochs);
     }
 
-    /// What the target assignment gives each member; a view, not to be held across a change.
+    /// Returns the target assignment of each member as a live view, which must not be held across a
+    /// change.
     Map<String, Map<Uuid, Set<Integer>>> targets() {
         return targets.view();
     }
 
-    /// @param partitions null when the target assignment does not know the member any more
+    /// @param partitions null to remove the member from the target assignment
     void target(String memberId, @Nullable Map<Uuid, Set<Integer>> partitions) {
         if (partitions == null) {
             targets.remove(memberId);
@@ -134,7 +135,7 @@ public final class ShareGroup extends HeartbeatGroup {
         return epochs().metadataHash();
     }
 
-    // As any group.
+    // Group interface
 
     @Override
     public String groupId() {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// ShareGroupDescribe.
+/// Handles ShareGroupDescribe.
 ///
 /// Source: Kafka 4.3.1 ShareGroup.asDescribedGroup.
 public final class ShareGroupDescribe {

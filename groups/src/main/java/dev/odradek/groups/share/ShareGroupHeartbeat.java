@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// ShareGroupHeartbeat: a member joins, reports or leaves.
+/// Handles ShareGroupHeartbeat, with which a member joins, reports its state or leaves.
 ///
 /// Source of checks, errors and messages: Kafka 4.3.1 KafkaApis, GroupCoordinatorService,
 /// GroupMetadataManager.
@@ -52,9 +52,9 @@ public final class ShareGroupHeartbeat {
         this.onRebalance = onRebalance;
     }
 
-    /// Finds what is wrong with a request whatever the group's state.
+    /// Performs the validation that needs no group state.
     ///
-    /// @return null when nothing is
+    /// @return the error response, or null if the request is valid
     public static @Nullable ShareGroupHeartbeatResponse checkRequest(ShareGroupHeartbeatRequest q) {
         String fault = fault(q);
         return fault == null
@@ -80,7 +80,7 @@ public final class ShareGroupHeartbeat {
         return q.memberEpoch() < MemberEpochs.LEAVING ? "MemberEpoch is invalid." : null;
     }
 
-    /// @param q that [#checkRequest] has nothing against
+    /// @param q a request that passed [#checkRequest]
     public ShareGroupHeartbeatResponse heartbeat(
             ClientContext client, ShareGroupHeartbeatRequest q, CoordinatorResult result) {
         boolean leaves = q.memberEpoch() == MemberEpochs.LEAVING;
@@ -104,7 +104,7 @@ public final class ShareGroupHeartbeat {
                 .errorMessage(rejection.message());
     }
 
-    // Who may.
+    // Member validation
 
     private @Nullable HeartbeatError checkLeave(ShareGroupHeartbeatRequest q) {
         Group known = store.any(q.groupId());
@@ -135,7 +135,8 @@ public final class ShareGroupHeartbeat {
                 : checkEpoch(member, q.memberEpoch());
     }
 
-    /// The response with the newest epoch may have been lost.
+    /// Also accepts the previous epoch, because the response that carried the latest one may have
+    /// been lost.
     private static @Nullable HeartbeatError checkEpoch(ShareMember member, int received) {
         if (received == member.epoch()
                 || (received < member.epoch() && received == member.previousEpoch())) {
@@ -150,7 +151,7 @@ public final class ShareGroupHeartbeat {
         return HeartbeatError.fencedEpoch(GroupType.SHARE, received, member.epoch(), detail);
     }
 
-    // Members that stay.
+    // Joins and regular heartbeats
 
     private ShareGroupHeartbeatResponse report(
             ClientContext client,
@@ -185,14 +186,14 @@ public final class ShareGroupHeartbeat {
                         .memberId(updated.memberId())
                         .memberEpoch(updated.epoch())
                         .heartbeatIntervalMs(settings.of(q.groupId()).heartbeatIntervalMs());
-        // A member that tells everything wants to hear everything.
+        // A full request gets a full response.
         boolean isFull = q.subscribedTopicNames() != null;
         return isFull || !updated.assigned().equals(before.assigned())
                 ? response.assignment(assignment(updated))
                 : response;
     }
 
-    /// What the member says now, and for the rest what it said before.
+    /// Merges the fields that the request sets into the member's previous profile.
     private static ShareMember.Profile profile(
             ShareMember.Profile before, ClientContext client, ShareGroupHeartbeatRequest q) {
         List<String> names = q.subscribedTopicNames();
@@ -214,7 +215,8 @@ public final class ShareGroupHeartbeat {
                                                 .partitions(partitions)));
     }
 
-    /// Whether share coordinators keep state for other partitions of a topic than members have.
+    /// Returns whether the initialized partitions of any subscribed topic differ from those in the
+    /// target assignment.
     private static boolean hasUnassigned(ShareGroup group, TopicsView view) {
         GroupEpochs epochs = group.epochs();
         if (epochs.assignment() < epochs.group()) {
@@ -238,10 +240,10 @@ public final class ShareGroupHeartbeat {
         return false;
     }
 
-    /// Raises the group epoch if the topics that members read are not what they were.
+    /// Bumps the group epoch if the metadata of the subscribed topics changed.
     ///
-    /// @param isDue whether it rises anyway
-    /// @return whether it has risen
+    /// @param isDue whether to bump the epoch regardless of the topics
+    /// @return whether the epoch was bumped
     private boolean raiseEpoch(
             ShareGroup group, boolean isDue, TopicsView view, CoordinatorResult result) {
         if (!isDue && group.isChecked(view.contentVersion())) {
@@ -258,7 +260,8 @@ public final class ShareGroupHeartbeat {
         return rises;
     }
 
-    /// Computes the target assignment of the newest group epoch, unless there was one a moment ago.
+    /// Computes the target assignment for the latest group epoch, unless the assignment interval
+    /// has not yet elapsed.
     private void assign(ShareGroup group, TopicsView view, CoordinatorResult result) {
         GroupEpochs epochs = group.epochs();
         String groupId = group.groupId();
@@ -291,7 +294,8 @@ public final class ShareGroupHeartbeat {
         store.write(ShareRecords.assignmentEpoch(groupId, epochs.group(), result.nowMs()), result);
     }
 
-    /// In the order of the names, which the assignment depends on.
+    /// Returns the IDs of the existing topics in the iteration order of `names`, which affects the
+    /// assignment.
     private static Set<Uuid> existing(Set<String> names, TopicsView view) {
         var ids = new LinkedHashSet<Uuid>();
         for (String name : names) {
@@ -303,9 +307,10 @@ public final class ShareGroupHeartbeat {
         return ids;
     }
 
-    /// Gives a member what the target assignment has for it.
+    /// Moves a member to its target assignment.
     ///
-    /// @param hasRisen whether topics may have gone that it has partitions of
+    /// @param hasRisen whether the group epoch was bumped, in which case the member may own
+    ///   partitions of deleted or unsubscribed topics
     private ShareMember reconcile(
             ShareGroup group,
             ShareMember member,
@@ -328,9 +333,10 @@ public final class ShareGroupHeartbeat {
         return updated;
     }
 
-    // Members that go.
+    // Leaving the group
 
-    /// A member is gone, or taken for it. Who stays gets its partitions with the next heartbeat.
+    /// Removes a member that left or timed out. The remaining members receive its partitions with
+    /// their next heartbeat.
     void remove(ShareGroup group, String memberId, CoordinatorResult result) {
         String groupId = group.groupId();
         store.write(ShareRecords.withoutMember(groupId, memberId), result);

@@ -29,9 +29,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where share groups without members begin to read, as operators ask for it:
-/// AlterShareGroupOffsets and DeleteShareGroupOffsets, and which partitions
-/// DescribeShareGroupOffsets is about.
+/// Administers the start offsets of share groups: handles AlterShareGroupOffsets and
+/// DeleteShareGroupOffsets, which require an empty group, and lists the partitions for
+/// DescribeShareGroupOffsets.
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorService, GroupMetadataManager.
 public final class ShareGroupOffsets {
@@ -53,10 +53,10 @@ public final class ShareGroupOffsets {
         this.topics = topics;
     }
 
-    /// The partitions that share coordinators keep state for, without their offsets. An unknown
-    /// group has none.
+    /// Returns the partitions that have share state, without their offsets. An unknown group has
+    /// none.
     ///
-    /// @param request about one group
+    /// @param request a request for a single group
     public DescribeShareGroupOffsetsResponse initialized(DescribeShareGroupOffsetsRequest request) {
         TopicsView view = topics.get();
         String groupId = request.groups().getFirst().groupId();
@@ -90,7 +90,7 @@ public final class ShareGroupOffsets {
         return topic;
     }
 
-    /// @return [ErrorCode#NONE] when the group's offsets may be changed
+    /// @return [ErrorCode#NONE] if the group's offsets may be changed
     private static ErrorCode checkEmpty(@Nullable Group known) {
         return known instanceof ShareGroup group
                 ? group.checkDelete()
@@ -103,7 +103,7 @@ public final class ShareGroupOffsets {
                 : error.message();
     }
 
-    /// AlterShareGroupOffsets. A group that is not there is made.
+    /// Handles AlterShareGroupOffsets. Creates the group if it does not exist.
     public void alter(
             AlterShareGroupOffsetsRequest request,
             ResponseFuture<AlterShareGroupOffsetsResponse> future,
@@ -163,7 +163,7 @@ public final class ShareGroupOffsets {
         }
     }
 
-    /// The error of a whole AlterShareGroupOffsets.
+    /// Builds an AlterShareGroupOffsets response with a top-level error.
     public static AlterShareGroupOffsetsResponse alterError(ErrorCode error, String message) {
         return new AlterShareGroupOffsetsResponse().errorCode(error.code()).errorMessage(message);
     }
@@ -192,7 +192,7 @@ public final class ShareGroupOffsets {
         return response;
     }
 
-    /// DeleteShareGroupOffsets.
+    /// Handles DeleteShareGroupOffsets.
     public void delete(
             DeleteShareGroupOffsetsRequest request,
             ResponseFuture<DeleteShareGroupOffsetsResponse> future,
@@ -269,7 +269,7 @@ public final class ShareGroupOffsets {
         next.complete(future, response.responses(topics));
     }
 
-    /// The error of a whole DeleteShareGroupOffsets.
+    /// Builds a DeleteShareGroupOffsets response with a top-level error.
     public static DeleteShareGroupOffsetsResponse deleteError(ErrorCode error, String message) {
         return new DeleteShareGroupOffsetsResponse().errorCode(error.code()).errorMessage(message);
     }

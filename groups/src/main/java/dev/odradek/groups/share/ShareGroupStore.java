@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The share groups of a shard, and what records do to them.
+/// Holds the share groups of a shard and applies records to them.
 @OwnedBy("coordinator queue")
 final class ShareGroupStore {
     private final GroupDirectory directory;
@@ -36,17 +36,17 @@ final class ShareGroupStore {
         this.undo = undo;
     }
 
-    /// Of whatever type.
+    /// Returns the group regardless of its type, or null if it does not exist.
     @Nullable Group any(String groupId) {
         return directory.get(groupId);
     }
 
-    /// @return null when there is none, or a group of another type
+    /// @return the group, or null if it does not exist or has another type
     @Nullable ShareGroup get(String groupId) {
         return directory.get(groupId) instanceof ShareGroup group ? group : null;
     }
 
-    /// As [#get], or a new group in the place of what was there.
+    /// Like [#get], but creates the group if necessary, replacing any group of another type.
     ShareGroup getOrCreate(String groupId) {
         ShareGroup known = get(groupId);
         if (known != null) {
@@ -67,7 +67,7 @@ final class ShareGroupStore {
         return all;
     }
 
-    /// Writes a record, and lets it take effect at once.
+    /// Appends a record and applies it immediately.
     void write(CoordinatorRecord record, CoordinatorResult result) {
         replay(record, result.nowMs());
         result.appendWithoutReplay(record);
@@ -77,13 +77,13 @@ final class ShareGroupStore {
         records.forEach(record -> write(record, result));
     }
 
-    /// Writes for which partitions share coordinators keep state from now on.
+    /// Writes the record that lists the group's partitions with share state.
     void write(ShareGroup group, StatePartitions state, CoordinatorResult result) {
         write(ShareRecords.state(group.groupId(), state), result);
     }
 
-    /// @param nowMs 0 when another node wrote the record
-    /// @return false when the record is of another kind
+    /// @param nowMs 0 if another node wrote the record
+    /// @return false if the record is not a share group record
     boolean replay(CoordinatorRecord record, long nowMs) {
         Message value = record.value();
         switch (record.key()) {
@@ -125,7 +125,7 @@ final class ShareGroupStore {
                 }
             }
             case ShareGroupCurrentMemberAssignmentKey key -> {
-                // It may stand before the member's other record, once the log is compacted.
+                // After compaction, this record may precede the member's metadata record.
                 if (value instanceof ShareGroupCurrentMemberAssignmentValue v) {
                     ShareGroup group = getOrCreate(key.groupId());
                     group.put(ShareRecords.current(known(group, key.memberId()), v));
@@ -150,7 +150,7 @@ final class ShareGroupStore {
         return true;
     }
 
-    /// A tombstone makes no group.
+    /// Returns the group that a record applies to. A tombstone does not create a group.
     private @Nullable ShareGroup groupFor(String groupId, @Nullable Message value) {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }

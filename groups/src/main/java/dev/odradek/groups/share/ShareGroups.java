@@ -25,7 +25,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The share groups of a shard: a class for each API, and what records and timers mean.
+/// The share groups of a shard. Handles record replay and timers, and has one delegate for each
+/// API.
 @OwnedBy("coordinator queue")
 public final class ShareGroups {
     private final ShareGroupStore store;
@@ -35,9 +36,9 @@ public final class ShareGroups {
     private final ShareGroupDescribe describe;
     private final ShareGroupOffsets offsets;
 
-    /// @param topics the newest metadata, each time
-    /// @param states the share coordinators of the cluster
-    /// @param onRebalance told when a group needs a new assignment
+    /// @param topics supplies the latest topic metadata on each call
+    /// @param states access to the cluster's share coordinators
+    /// @param onRebalance called when a group needs a new assignment
     public ShareGroups(
             GroupDirectory directory,
             ShardContext context,
@@ -66,12 +67,12 @@ public final class ShareGroups {
         return offsets;
     }
 
-    /// Why there is no share group of that id.
+    /// Returns the error message for a group that does not exist or is not a share group.
     static String notFound(@Nullable Group known, String groupId) {
         return HeartbeatError.groupNotFoundOnLeave(GroupType.SHARE, known, groupId).message();
     }
 
-    /// @return false when the record is of another kind
+    /// @return false if the record is not a share group record
     public boolean replay(CoordinatorRecord record) {
         return store.replay(record, 0);
     }
@@ -94,7 +95,8 @@ public final class ShareGroups {
         }
     }
 
-    /// Share coordinators forget deleted topics by themselves.
+    /// Removes deleted topics from all groups. The share coordinators delete their state for these
+    /// topics independently.
     public void onTopicsDeleted(Collection<Uuid> deleted, CoordinatorResult result) {
         Set<Uuid> ids = new HashSet<>(deleted);
         for (ShareGroup group : store.all()) {
@@ -107,11 +109,11 @@ public final class ShareGroups {
         }
     }
 
-    /// Has the share coordinators forget groups that are about to be deleted; groups of other types
-    /// and those with members stay as they are.
+    /// Deletes the share state of groups that are about to be deleted. Non-empty groups and groups
+    /// of other types are skipped.
     ///
-    /// @param waiting who waits for `then`
-    /// @param then gets the groups that the share coordinators did not forget, with the reason
+    /// @param waiting the future that depends on `then`
+    /// @param then receives the errors of the groups whose state could not be deleted
     public void forget(
             List<String> groupIds,
             ResponseFuture<?> waiting,

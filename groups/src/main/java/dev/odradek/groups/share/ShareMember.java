@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A member of a share group.
 ///
-/// @param epoch of the target assignment that it follows; -1 when it is leaving
-/// @param previousEpoch the one before
-/// @param assigned partitions by topic
+/// @param epoch the target assignment epoch that the member has reached; -1 if it is leaving
+/// @param previousEpoch the member's previous epoch
+/// @param assigned the assigned partitions, by topic
 record ShareMember(
         String memberId,
         Profile profile,
@@ -20,13 +20,13 @@ record ShareMember(
         Map<Uuid, Set<Integer>> assigned)
         implements HeartbeatMember {
 
-    /// What a member says of itself.
+    /// The metadata that a member reports about itself.
     ///
-    /// @param clientHost as Kafka words it: `/127.0.0.1`
-    /// @param topics that it reads
+    /// @param clientHost in Kafka's format, such as `/127.0.0.1`
+    /// @param topics the subscribed topics
     record Profile(
             @Nullable String rackId, String clientId, String clientHost, Set<String> topics) {
-        /// Of a member that has not said anything yet.
+        /// The profile of a member that has not reported anything yet.
         static final Profile UNKNOWN = new Profile(null, "", "", Set.of());
     }
 

@@ -27,16 +27,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
-/// Share groups as records of `__consumer_offsets`, and back.
+/// Converts between share groups and records of `__consumer_offsets`.
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers.
 final class ShareRecords {
-    /// Members have at once what they are to have.
+    /// Share group members are always stable because they move to their target assignment in one
+    /// step.
     private static final byte STABLE = 0;
 
     private ShareRecords() {}
 
-    // The group.
+    // Group
 
     static CoordinatorRecord groupEpoch(String groupId, int epoch, long metadataHash) {
         return record(
@@ -52,7 +53,7 @@ final class ShareRecords {
                         .assignmentTimestamp(atMs));
     }
 
-    /// All that make the log forget the group, members first.
+    /// Returns the tombstones that delete the group, members first.
     static List<CoordinatorRecord> tombstones(ShareGroup group) {
         String groupId = group.groupId();
         var keys = new ArrayList<Message>();
@@ -65,7 +66,7 @@ final class ShareRecords {
         return keys.stream().map(CoordinatorRecord::tombstone).toList();
     }
 
-    // Members.
+    // Members
 
     static CoordinatorRecord profile(String groupId, ShareMember member) {
         ShareMember.Profile profile = member.profile();
@@ -123,7 +124,7 @@ final class ShareRecords {
                 new ShareGroupMemberMetadataKey().groupId(groupId).memberId(memberId));
     }
 
-    // What members are to have.
+    // Target assignments
 
     static CoordinatorRecord target(
             String groupId, String memberId, Map<Uuid, Set<Integer>> partitions) {
@@ -147,7 +148,7 @@ final class ShareRecords {
         return target;
     }
 
-    // What share coordinators keep.
+    // Partitions with share state
 
     static CoordinatorRecord state(String groupId, StatePartitions state) {
         var deleting = new ArrayList<TopicInfo>();
@@ -199,7 +200,7 @@ final class ShareRecords {
         return CoordinatorRecord.of(key, value, 0);
     }
 
-    /// In the order of topics and partitions.
+    /// Maps each topic to an element, with topics and partitions in sorted order.
     static <T> List<T> byTopic(
             Map<Uuid, Set<Integer>> partitions, BiFunction<Uuid, List<Integer>, T> topic) {
         var topics = new ArrayList<T>();

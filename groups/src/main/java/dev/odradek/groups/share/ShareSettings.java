@@ -3,12 +3,12 @@ package dev.odradek.groups.share;
 import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import java.util.function.Function;
 
-/// What the broker's settings say about share groups.
+/// The broker settings that apply to share groups.
 ///
 /// @param maxSize `group.share.max.size`
-/// @param initializeRetryMs `group.share.initialize.retry.interval.ms`: after how long the share
-///   coordinators are asked again
-/// @param ofGroup what may differ from group to group; asked again each time
+/// @param initializeRetryMs `group.share.initialize.retry.interval.ms`: the interval after which a
+///   state initialization is retried
+/// @param ofGroup the settings that can be overridden per group; called on each use
 public record ShareSettings(
         int maxSize, long initializeRetryMs, Function<String, HeartbeatTimes> ofGroup) {
     HeartbeatTimes of(String groupId) {

@@ -19,25 +19,27 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Initializes the state of a group's partitions at the share coordinators.
+/// Initializes the share state of a group's partitions at the share coordinators.
 ///
 /// A request that timed out can still arrive later. Three rules make that harmless:
 ///
 /// - A retry repeats the [Initialization], a reset has a new epoch, and only a response to a
-///   partition's latest initialization makes it assignable. So a late request is either a duplicate
-///   or fenced.
-/// - A late initialization of a deleted group leaves state that fences the next group of that name.
-///   That group raises its epoch above the state's.
-/// - A late deletion removes state that is in use. [#audit] finds that and initializes it again.
+///   partition's latest initialization makes it assignable. A late request is therefore either a
+///   duplicate or fenced.
+/// - A late initialization for a deleted group leaves state that fences the next group with that
+///   ID. That group bumps its epoch above the state epoch.
+/// - A late deletion removes state that is in use. [#audit] detects this and initializes the state
+///   again.
 @OwnedBy("coordinator queue")
 final class StateKeeping {
-    /// A group epoch above this would leave too little room before it overflows.
+    /// The highest stored state epoch that a group adopts. A higher one would leave too little room
+    /// before overflow.
     private static final int ADOPTED_EPOCH_MAX = Integer.MAX_VALUE / 2;
 
     private final ShareGroupStore store;
     private final StateRequests requests;
 
-    /// One request, and the client that waits for it.
+    /// One initialization request and the client that waits for it.
     private record Attempt(
             Map<Uuid, Topic> topics,
             Map<SharePartitionKey, Initialization> partitions,
@@ -50,7 +52,8 @@ final class StateKeeping {
             return new Attempt(topics, raised, waiting, then);
         }
 
-        /// Whether no later request or deletion has superseded this one for a partition.
+        /// Returns a predicate that tests whether no later request or deletion has superseded this
+        /// attempt for a partition.
         Predicate<SharePartitionKey> isLatest(ShareGroup group) {
             return key -> group.isPending(key, partitions.get(key));
         }
@@ -101,10 +104,10 @@ final class StateKeeping {
                 result);
     }
 
-    /// Replaces the state of partitions with an empty one at the given offsets.
+    /// Replaces the state of partitions with an empty state at the given start offsets.
     ///
-    /// @param offsets of all partitions of `topics`
-    /// @param waiting the client that waits for `then`
+    /// @param offsets the start offset of every partition in `topics`
+    /// @param waiting the future that depends on `then`
     void reset(
             ShareGroup group,
             Map<Uuid, Topic> topics,
@@ -118,7 +121,7 @@ final class StateKeeping {
         send(group, new Attempt(topics, partitions, waiting, then), true, result);
     }
 
-    /// Raises the group epoch above its current value and above `stateEpoch`, and returns it.
+    /// Bumps the group epoch above both its current value and `stateEpoch`, and returns it.
     private int raiseEpoch(ShareGroup group, int stateEpoch, CoordinatorResult result) {
         GroupEpochs epochs = group.epochs();
         int raised = Math.max(epochs.group(), stateEpoch) + 1;
@@ -127,8 +130,8 @@ final class StateKeeping {
         return raised;
     }
 
-    /// @param retriesIfFenced whether to try once more, with an epoch above that of the stored
-    ///   state
+    /// @param retriesIfFenced whether to retry once if fenced, with an epoch above that of the
+    ///   stored state
     private void send(
             ShareGroup group, Attempt attempt, boolean retriesIfFenced, CoordinatorResult result) {
         String groupId = group.groupId();
@@ -181,7 +184,8 @@ final class StateKeeping {
                 result);
     }
 
-    /// A later heartbeat retries the partitions that failed, unless a client gets the error.
+    /// Applies the results of an attempt. A later heartbeat retries the failed partitions, unless
+    /// the error is returned to a client.
     private void complete(
             String groupId, Attempt attempt, StateResults results, CoordinatorResult next) {
         ShareGroup group = store.get(groupId);
@@ -204,8 +208,8 @@ final class StateKeeping {
         attempt.then().accept(results, next);
     }
 
-    /// Checks that the share coordinators still have the state of the group's partitions, at most
-    /// once in `intervalMs`. Leaders cannot serve a partition without it.
+    /// Verifies, at most once per `intervalMs`, that the share coordinators still have state for
+    /// the group's partitions. A leader cannot serve a partition without that state.
     void audit(ShareGroup group, TopicsView view, long intervalMs, CoordinatorResult result) {
         String groupId = group.groupId();
         StatePartitions state = group.state();

@@ -7,13 +7,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// For which partitions the share coordinators keep state of a group, as its log tells.
+/// The partitions of a group that have share state, according to the group's records.
 ///
-/// @param initializing they were asked to; a partition may be initialized besides, when its offset
-///   is altered
-/// @param initialized members may have these
-/// @param deleting names of topics by id; the state of their partitions is on its way out
-/// @param atMs wall time of the last change; 0 when another node made it
+/// @param initializing partitions whose initialization was requested; a partition whose offset is
+///   being altered may also be initialized
+/// @param initialized partitions that may be assigned to members
+/// @param deleting the names, by ID, of the topics whose share state is being deleted
+/// @param atMs the wall-clock time of the last change, or 0 if another node made it
 record StatePartitions(
         Map<Uuid, Topic> initializing,
         Map<Uuid, Topic> initialized,
@@ -27,16 +27,17 @@ record StatePartitions(
         return initializing.isEmpty() && initialized.isEmpty() && deleting.isEmpty();
     }
 
-    /// What members may have.
+    /// Returns the partitions that may be assigned to members.
     Map<Uuid, Set<Integer>> assignable() {
         var assignable = new HashMap<Uuid, Set<Integer>>();
         initialized.forEach((id, topic) -> assignable.put(id, topic.partitions()));
         return assignable;
     }
 
-    /// The partitions of these topics that nobody keeps state for, nor was asked to lately.
+    /// Returns the partitions of these topics that have no state and no recent initialization
+    /// request.
     ///
-    /// @param retryMs after how long an answer is not waited for any more
+    /// @param retryMs the time after which an outstanding request is retried
     Map<Uuid, Topic> missing(Set<String> names, TopicsView view, long nowMs, long retryMs) {
         boolean isWaiting = nowMs - atMs < retryMs;
         var missing = new HashMap<Uuid, Topic>();
@@ -70,7 +71,7 @@ record StatePartitions(
         return has(initialized, topicId, partition);
     }
 
-    /// Whether the group knew the topic before this partition.
+    /// Returns whether the partition was added to a topic that the group already knew.
     boolean isAdded(Uuid topicId, int partition) {
         return initialized.containsKey(topicId)
                 || (initializing.containsKey(topicId) && !has(initializing, topicId, partition));
@@ -81,7 +82,7 @@ record StatePartitions(
         return topic != null && topic.partitions().contains(partition);
     }
 
-    /// The share coordinators are asked to keep state for these, too.
+    /// Returns a copy in which these partitions are also initializing.
     StatePartitions initialize(Map<Uuid, Topic> more) {
         Map<Uuid, Topic> all = union(initializing, more);
         var stillDeleting = new HashMap<>(deleting);
@@ -89,8 +90,8 @@ record StatePartitions(
         return new StatePartitions(all, initialized, stillDeleting, atMs);
     }
 
-    /// The share coordinators have answered. What was not asked for any more when the answer came
-    /// counts for nothing.
+    /// Returns a copy that reflects an initialization response. Partitions that are no longer
+    /// initializing are ignored.
     StatePartitions answered(Map<Uuid, Set<Integer>> kept, Map<Uuid, Set<Integer>> refused) {
         var confirmed = new HashMap<Uuid, Topic>();
         kept.forEach((id, partitions) -> {
@@ -110,9 +111,9 @@ record StatePartitions(
                 atMs);
     }
 
-    /// Operators want the state of these topics deleted.
+    /// Returns a copy in which the state of these topics is being deleted.
     ///
-    /// @param names by id
+    /// @param names topic names by ID
     StatePartitions delete(Map<Uuid, String> names) {
         var all = new HashMap<>(deleting);
         all.putAll(names);
@@ -123,13 +124,13 @@ record StatePartitions(
                 atMs);
     }
 
-    /// The share coordinators have deleted it.
+    /// Returns a copy in which the deletion of these topics' state is complete.
     StatePartitions deleted(Set<Uuid> ids) {
         return new StatePartitions(initializing, initialized, withoutTopics(deleting, ids), atMs);
     }
 
-    /// All partitions for which share coordinators may keep state, also where it should have been
-    /// deleted before.
+    /// Returns all partitions that may have share state, including those whose earlier deletion did
+    /// not complete.
     Map<Uuid, Topic> everywhere(TopicsView view) {
         var again = new HashMap<Uuid, Topic>();
         deleting.forEach((id, _) -> {
@@ -148,7 +149,7 @@ record StatePartitions(
         return all;
     }
 
-    /// The topics do not exist any more.
+    /// Returns a copy without these topics, which no longer exist.
     StatePartitions without(Set<Uuid> ids) {
         return new StatePartitions(
                 withoutTopics(initializing, ids),

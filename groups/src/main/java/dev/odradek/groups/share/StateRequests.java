@@ -27,24 +27,25 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/// Sends a group coordinator's requests to the share coordinators, and handles each response in a
-/// new decision of the shard. A request is sent only after the records of its decision are
-/// committed, so that the next coordinator can continue.
+/// Sends a group coordinator's requests to the share coordinators and handles each response in a
+/// new shard operation. A request is sent only after the records of its operation are committed, so
+/// that the next coordinator can resume the work.
 ///
-/// In all methods, `waiting` is the client that waits for `then`. It fails if the records are lost
-/// or the shard is unloaded.
+/// In all methods, `waiting` is the future of the client that depends on `then`. It fails if the
+/// records are lost or the shard is unloaded.
 @OwnedBy("coordinator queue")
 final class StateRequests {
     private final ShareStates states;
     private final Reentry reentry;
     private final RequestOrder order = new RequestOrder();
 
-    /// One entry for each request without a response.
+    /// One entry per outstanding request.
     private final List<ResponseFuture<?>> waitingClients = new ArrayList<>();
 
     /// The stored state of a partition.
     record Summary(int stateEpoch, long startOffset) {
-        /// Share coordinators report these values for a partition without state.
+        /// Returns whether the summary has the values that share coordinators report for a
+        /// partition without state.
         boolean isMissing() {
             return stateEpoch == 0 && startOffset == Initialization.BY_AUTO_OFFSET_RESET;
         }
@@ -55,7 +56,7 @@ final class StateRequests {
         this.reentry = reentry;
     }
 
-    /// Whether no initialization or deletion of the group is in flight.
+    /// Returns whether the group has no initialization or deletion in flight.
     boolean isIdle(String groupId) {
         return order.isIdle(groupId);
     }
@@ -93,7 +94,7 @@ final class StateRequests {
         sendInOrder(ShareStateApis.DELETE, request, states::delete, waiting, then, result);
     }
 
-    /// @param then gets the partitions that could be read
+    /// @param then receives the summaries of the partitions that were read successfully
     void summarize(
             String groupId,
             Map<Uuid, Set<Integer>> partitions,
@@ -111,7 +112,7 @@ final class StateRequests {
         onceCommitted(waiting, () -> states.summarize(request, onResponse), result);
     }
 
-    /// Another node has the groups now.
+    /// Fails all waiting clients because this node no longer coordinates their groups.
     void onUnloaded(CoordinatorResult result) {
         waitingClients.forEach(client -> result.fail(client, ErrorCode.NOT_COORDINATOR));
         waitingClients.clear();
@@ -149,7 +150,7 @@ final class StateRequests {
         });
     }
 
-    /// Called by any thread.
+    /// Continues on the shard's queue. May be called on any thread.
     private void resume(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
         reentry.decide(
                 waiting,

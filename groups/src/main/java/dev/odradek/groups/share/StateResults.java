@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 
 /// The outcome of a request to the share coordinators.
 ///
-/// @param errors of all partitions of the request, in its order; [ErrorCode#NONE] for success
+/// @param errors the error of each partition, in request order; [ErrorCode#NONE] for success
 record StateResults(Map<SharePartitionKey, ErrorCode> errors) {
-    /// The first error of the selected partitions, or [ErrorCode#NONE].
+    /// Returns the first error of the selected partitions, or [ErrorCode#NONE].
     ErrorCode firstError(Predicate<SharePartitionKey> selected) {
         return errors.entrySet().stream()
                 .filter(each -> each.getValue() != ErrorCode.NONE && selected.test(each.getKey()))
@@ -22,12 +22,12 @@ record StateResults(Map<SharePartitionKey, ErrorCode> errors) {
                 .orElse(ErrorCode.NONE);
     }
 
-    /// The selected partitions that succeeded, by topic.
+    /// Returns the selected partitions that succeeded, by topic.
     Map<Uuid, Set<Integer>> succeeded(Predicate<SharePartitionKey> selected) {
         return byTopic(selected.and(key -> errors.get(key) == ErrorCode.NONE));
     }
 
-    /// The selected partitions that failed, by topic.
+    /// Returns the selected partitions that failed, by topic.
     Map<Uuid, Set<Integer>> failed(Predicate<SharePartitionKey> selected) {
         return byTopic(selected.and(key -> errors.get(key) != ErrorCode.NONE));
     }

@@ -1,13 +1,13 @@
-/// Share groups: members report by ShareGroupHeartbeat, and the coordinator spreads partitions over
-/// them, one to several members if need be.
+/// Share groups: members send ShareGroupHeartbeat and the coordinator assigns partitions to them,
+/// one partition to several members if necessary.
 ///
 /// ```
 /// subscribed --> initializing --> initialized --> assigned to members
-///                (the share coordinators are asked to keep state)
+///                (the share coordinators create the share state)
 /// ```
 ///
-/// A record takes effect when a decision writes it, so that the rest of the decision sees it; the
-/// undo log takes it back when it does not reach the log.
+/// A record takes effect as soon as an operation writes it, so the rest of the operation sees it.
+/// The undo log reverts it if it does not reach the log.
 ///
 /// Files: records of types 10 to 15 (ShareGroup...) in `__consumer_offsets`.
 ///

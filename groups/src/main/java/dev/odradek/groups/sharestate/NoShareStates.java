@@ -16,7 +16,7 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.function.Consumer;
 
-/// Stands for the share coordinators where there are none: each partition has the error
+/// A [ShareStates] for nodes without share coordinators. Every partition fails with
 /// [ErrorCode#COORDINATOR_NOT_AVAILABLE].
 public final class NoShareStates implements ShareStates {
     private static <Q extends Message, R extends Message> void refuse(

@@ -1,6 +1,10 @@
 package dev.odradek.groups.sharestate;
 
-/// @param updatesPerSnapshot how many updates of a share partition come between two snapshots
-/// @param coldSnapshotMs how often share partitions without a recent snapshot get one
-/// @param pruneMs how often the log is told which records it may delete
+/// The broker settings that apply to the share coordinator.
+///
+/// @param updatesPerSnapshot the number of update records between two snapshots of a share
+///   partition
+/// @param coldSnapshotMs the interval at which share partitions without a recent snapshot get a new
+///   one
+/// @param pruneMs the interval at which redundant records are pruned from the log
 public record ShareCoordinatorSettings(int updatesPerSnapshot, long coldSnapshotMs, long pruneMs) {}

@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
 /// The share partitions of one partition of `__share_group_state`.
 ///
 /// ```
-/// log:  S  u u u  S  u u  S ...      S snapshot, u update of it, for each share partition
-///       old ----> | needed from the oldest newest snapshot on
+/// log:  S  u u u  S  u u  S ...      S snapshot, u update, per share partition
+///   redundant --> | needed, from the oldest of the latest snapshots
 /// ```
 ///
-/// The topic is not compacted. So each share partition gets a snapshot now and then, and what lies
-/// before the newest snapshots of all may be deleted.
+/// The topic is not compacted. Instead, each share partition is snapshotted periodically, and the
+/// records before the oldest of all latest snapshots can be deleted.
 ///
 /// Source: Kafka 4.3.1 ShareCoordinatorShard, ShareCoordinatorOffsetsManager.
 @OwnedBy("coordinator queue")
 public final class ShareCoordinatorShard implements CoordinatorShard {
-    /// Time to write share partitions anew that have no recent snapshot.
+    /// The timer that snapshots share partitions without a recent snapshot.
     private record ColdSnapshots() implements TimerKey {}
 
-    /// Time to say what the log may delete.
+    /// The timer that prunes redundant records from the log.
     private record Pruning() implements TimerKey {}
 
     private final ShareCoordinatorSettings settings;
@@ -49,10 +49,10 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     private final UndoMap<SharePartitionKey, Known> known;
     private final UndoValue<Long> newestSnapshotOffset;
 
-    /// @param leaderEpochSeen the highest that a leader had
-    /// @param stateEpochSeen the highest that the group had
-    /// @param updateCount since a snapshot was due
-    /// @param neededFrom offset of the record that all others build on
+    /// @param leaderEpochSeen the highest leader epoch seen
+    /// @param stateEpochSeen the highest state epoch seen
+    /// @param updateCount the number of updates since the last snapshot that was due
+    /// @param neededFrom the offset of the record that the later updates build on
     /// @param hasProgress whether a leader has changed the state since it was initialized
     private record Known(
             ShareState state,
@@ -71,13 +71,13 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         newestSnapshotOffset = new UndoValue<>(shard.undo(), 0L);
     }
 
-    /// @return null when it was not initialized
+    /// @return the state, or null if the share partition is not initialized
     @Nullable ShareState state(SharePartitionKey key) {
         Known current = known.get(key);
         return current == null ? null : current.state();
     }
 
-    /// Whether there was a leader of the partition after the one with that epoch.
+    /// Returns whether a higher leader epoch has been seen for the partition.
     boolean isFencedLeader(SharePartitionKey key, int leaderEpoch) {
         Known current = known.get(key);
         return current != null && leaderEpoch < current.leaderEpochSeen();
@@ -88,26 +88,27 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         return current != null && leaderEpoch > current.leaderEpochSeen();
     }
 
-    /// Whether the group has begun to read the partition anew since that epoch.
+    /// Returns whether the partition was initialized again with a higher state epoch.
     boolean isFencedState(SharePartitionKey key, int stateEpoch) {
         Known current = known.get(key);
         return current != null && stateEpoch < current.stateEpochSeen();
     }
 
-    /// Whether a leader has stored a start offset or record states since the last initialization.
+    /// Returns whether a leader has stored a start offset or record states since the last
+    /// initialization.
     boolean hasProgress(SharePartitionKey key) {
         Known current = known.get(key);
         return current != null && current.hasProgress();
     }
 
-    /// Whether the cluster has the topic's partition, as far as this node knows.
+    /// Returns whether the topic partition exists in this node's metadata.
     boolean isThere(SharePartitionKey key) {
         TopicsView view = topics.get();
         return view.nameOf(key.topicId()) != null
                 && view.partitionCount(key.topicId()) > key.partition();
     }
 
-    /// Whether what changes next has to be written as a snapshot.
+    /// Returns whether the next change must be written as a snapshot.
     boolean isSnapshotDue(SharePartitionKey key) {
         Known current = known.get(key);
         return current != null && current.updateCount() >= settings.updatesPerSnapshot();
@@ -130,7 +131,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                             (ShareUpdateValue) value,
                             offset);
             default -> {
-                // Nobody writes a tombstone for updates: that of the snapshot ends them, too.
+                // Updates have no tombstones: the snapshot's tombstone deletes them too.
             }
         }
     }
@@ -162,7 +163,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 state,
                                 Math.max(before.leaderEpochSeen(), state.leaderEpoch()),
                                 Math.max(before.stateEpochSeen(), state.stateEpoch()),
-                                // One that was not due does not put off the next.
+                                // A snapshot that was not due does not postpone the next one.
                                 before.updateCount() >= settings.updatesPerSnapshot()
                                         ? 0
                                         : before.updateCount(),
@@ -195,7 +196,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(false, "a transaction of producer %d in the share state", producerId);
+        Invariant.check(false, "unexpected transaction marker of producer %d in the share state log", producerId);
     }
 
     @Override
@@ -215,17 +216,18 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                 result.schedule(timer, settings.coldSnapshotMs());
             }
             case Pruning timer -> {
-                // Their topics were deleted while nobody had this shard.
+                // Delete the state of topics that were deleted while this shard had no leader.
                 forget(each -> topics.get().nameOf(each.topicId()) == null, result);
                 prune(result);
                 result.schedule(timer, settings.pruneMs());
             }
-            default -> Invariant.check(false, "no rule for timer %s", key);
+            default -> Invariant.check(false, "no handler for timer %s", key);
         }
     }
 
-    /// Moves the snapshots of share partitions without change up in the log, so that what others
-    /// have written since may go. When all are like that, nothing new has come between them.
+    /// Writes new snapshots of idle share partitions, so that their old snapshots do not prevent
+    /// pruning. Skipped if the latest snapshots of all partitions are already cold snapshots,
+    /// because nothing has changed since.
     private void snapshotCold(CoordinatorResult result) {
         boolean allCold =
                 known.view().values().stream()
@@ -243,7 +245,8 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                 });
     }
 
-    /// What only records say that may still be lost is no reason to delete others.
+    /// Prunes the log once the current records are committed. Uncommitted records may still be
+    /// lost, so they do not make older ones redundant.
     private void prune(CoordinatorResult result) {
         long neededFrom = neededFrom();
         if (neededFrom > 0) {
@@ -255,7 +258,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         }
     }
 
-    /// The offset of the oldest record that somebody would miss.
+    /// Returns the offset of the oldest record that is still needed.
     long neededFrom() {
         return known.view().values().stream()
                 .mapToLong(Known::neededFrom)

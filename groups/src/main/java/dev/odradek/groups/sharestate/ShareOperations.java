@@ -6,10 +6,10 @@ import dev.odradek.groups.sharestate.ShareStateApi.Part;
 import dev.odradek.wire.codec.Message;
 import java.util.List;
 
-/// The table of all that can be asked of a share coordinator. A request there is about one share
+/// The table of share coordinator operations. Each request at this level is for a single share
 /// partition.
 public final class ShareOperations {
-    /// Decides on a share partition.
+    /// Handles the request for one share partition.
     private interface Decision<P, A> {
         A decide(
                 ShareCoordinatorShard shard,

@@ -3,14 +3,14 @@ package dev.odradek.groups.sharestate;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// A share partition: a partition of a topic as one share group reads it.
+/// Identifies a share partition: a topic partition as consumed by one share group.
 public record SharePartitionKey(String groupId, Uuid topicId, int partition) {
     private static final char SEPARATOR = ':';
 
-    /// Reads what FindCoordinator is asked for. A group id may have colons, and colons at the end
-    /// are ignored. Source: Kafka 4.3.1 SharePartitionKey.getInstance.
+    /// Parses a FindCoordinator key. The group ID may contain colons, and trailing colons are
+    /// ignored. Source: Kafka 4.3.1 SharePartitionKey.getInstance.
     ///
-    /// @return null when it is no `group:topicId:partition`
+    /// @return the key, or null if the text is not of the form `group:topicId:partition`
     public static @Nullable SharePartitionKey parse(String text) {
         int end = text.length();
         while (end > 0 && text.charAt(end - 1) == SEPARATOR) {
@@ -31,7 +31,8 @@ public record SharePartitionKey(String groupId, Uuid topicId, int partition) {
         }
     }
 
-    /// `group:topicId:partition`, whose hash chooses the partition of `__share_group_state`.
+    /// Returns `group:topicId:partition`, whose hash selects the partition of
+    /// `__share_group_state`.
     @Override
     public String toString() {
         return groupId + SEPARATOR + topicId + SEPARATOR + partition;

@@ -6,7 +6,7 @@ import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.coordinator.ShareRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Records of `__share_group_state` as bytes.
+/// Serializes and deserializes the records of `__share_group_state`.
 public final class ShareRecordCodec extends VersionedRecordCodec {
     public static final ShareRecordCodec INSTANCE = new ShareRecordCodec();
 

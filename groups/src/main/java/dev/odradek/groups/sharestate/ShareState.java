@@ -7,15 +7,18 @@ import dev.odradek.wire.coordinator.ShareUpdateKey;
 import dev.odradek.wire.coordinator.ShareUpdateValue;
 import java.util.List;
 
-/// What a share group has done with a partition, as a snapshot has it. Never changes.
+/// The immutable state of a share partition, as stored in a snapshot.
 ///
-/// @param snapshotEpoch grows with each snapshot; updates have that of the snapshot before them
-/// @param stateEpoch of the group, when it began to read the partition
-/// @param leaderEpoch of the partition's leader that read the state last
-/// @param startOffset below it everything is done with; -1 until the group has begun
-/// @param deliveryCompleteCount offsets from `startOffset` on that are done with; -1 if not known
-/// @param batches from `startOffset` on, what was delivered before
-/// @param writtenMs later than `createdMs` in a snapshot of what had not changed
+/// @param snapshotEpoch increases with each snapshot; an update carries the epoch of the preceding
+///   snapshot
+/// @param stateEpoch the group epoch at which the partition was initialized
+/// @param leaderEpoch the epoch of the last partition leader that read the state
+/// @param startOffset the offset below which delivery is complete; -1 until the group starts
+///   consuming
+/// @param deliveryCompleteCount the number of offsets from `startOffset` on whose delivery is
+///   complete; -1 if unknown
+/// @param batches the states of previously delivered records from `startOffset` on
+/// @param writtenMs later than `createdMs` in a cold snapshot, which repeats unchanged state
 record ShareState(
         int snapshotEpoch,
         int stateEpoch,
@@ -27,7 +30,7 @@ record ShareState(
         long writtenMs) {
     private static final short VERSION = 0;
 
-    /// Of an update that leaves the leader epoch as it is.
+    /// The leader epoch of an update that leaves the epoch unchanged.
     private static final int SAME_LEADER_EPOCH = -1;
 
     static ShareState of(ShareSnapshotValue snapshot) {
@@ -42,7 +45,7 @@ record ShareState(
                 snapshot.writeTimestamp());
     }
 
-    /// What is known after an update whose snapshot is missing.
+    /// Returns the state after an update whose snapshot is missing.
     static ShareState of(ShareUpdateValue update) {
         return new ShareState(
                 update.snapshotEpoch(),
@@ -74,7 +77,7 @@ record ShareState(
                 writtenMs);
     }
 
-    /// The same in the next snapshot.
+    /// Returns the same state with the next snapshot epoch.
     ShareState next(long newCreatedMs, long newWrittenMs) {
         return new ShareState(
                 snapshotEpoch + 1,
@@ -87,7 +90,7 @@ record ShareState(
                 newWrittenMs);
     }
 
-    /// The record that says all of this.
+    /// Returns the snapshot record of this state.
     CoordinatorRecord snapshot(SharePartitionKey key) {
         return CoordinatorRecord.of(
                 snapshotKey(key),
@@ -103,7 +106,7 @@ record ShareState(
                 VERSION);
     }
 
-    /// The record of an update of the snapshot with this epoch.
+    /// Returns the record of an update to this snapshot.
     CoordinatorRecord update(SharePartitionKey key, ShareUpdateValue update) {
         return CoordinatorRecord.of(
                 new ShareUpdateKey()
@@ -114,7 +117,7 @@ record ShareState(
                 VERSION);
     }
 
-    /// The record after which nothing is known any more.
+    /// Returns the tombstone that deletes the share partition's state.
     static CoordinatorRecord tombstone(SharePartitionKey key) {
         return CoordinatorRecord.tombstone(snapshotKey(key));
     }

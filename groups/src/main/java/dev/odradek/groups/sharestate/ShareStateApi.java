@@ -12,28 +12,28 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// An API about the state of share partitions, one of [ShareStateApis]. All have the same shape,
-/// and are taken apart here into share partitions, each of which has a coordinator of its own.
+/// One of the share state APIs in [ShareStateApis]. They all have the same structure, which this
+/// class splits into share partitions, because each share partition has its own coordinator.
 ///
 /// ```
-/// request:  group id, topics (id, partitions)       response:  results (topic id, partitions)
+/// request:  group ID, topics (ID, partitions)       response:  results (topic ID, partitions)
 /// ```
 ///
-/// @param <Q> the request
-/// @param <R> the response
-/// @param <P> what is asked about one partition
-/// @param <A> what is answered about it
+/// @param <Q> the request type
+/// @param <R> the response type
+/// @param <P> the per-partition request data
+/// @param <A> the per-partition result
 public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
-    /// Something about a partition of a topic.
+    /// The request data or result of one partition, with its topic ID.
     public record Part<T>(Uuid topicId, T content) {}
 
-    /// How a message has its topics.
+    /// Accessors for the topic list of a message.
     record Topics<T, E>(
             Function<T, Uuid> topicId,
             Function<T, List<E>> partitions,
             BiFunction<Uuid, List<E>, T> topic) {
 
-        /// The partitions of all topics, one after another.
+        /// Flattens the topics into their partitions, in order.
         List<Part<E>> parts(List<T> topics) {
             var parts = new ArrayList<Part<E>>();
             for (T each : topics) {
@@ -44,7 +44,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
             return parts;
         }
 
-        /// The other way round; each topic comes once, where it came first.
+        /// Groups partitions by topic, with topics in order of first appearance.
         List<T> of(List<Part<E>> parts) {
             var byTopic = new LinkedHashMap<Uuid, List<E>>();
             for (Part<E> part : parts) {
@@ -56,16 +56,16 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
         }
     }
 
-    /// How requests are taken apart, and made.
+    /// Accessors that split and build requests.
     ///
-    /// @param index of the partition
+    /// @param index returns the partition index
     record Requests<Q, P>(
             Function<Q, String> groupId,
             Function<Q, List<Part<P>>> parts,
             BiFunction<String, List<Part<P>>, Q> of,
             ToIntFunction<P> index) {}
 
-    /// The same of responses.
+    /// Accessors that split and build responses.
     record Responses<R, A>(
             Function<R, List<Part<A>>> parts,
             Function<List<Part<A>>, R> of,
@@ -73,7 +73,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
             Function<A, Short> errorCode,
             ErrorAnswer<A> error) {}
 
-    /// Makes the answer about a partition for which there is only an error.
+    /// Builds the result of a partition that failed.
     @FunctionalInterface
     interface ErrorAnswer<A> {
         A of(int index, short errorCode, @Nullable String message);
@@ -97,7 +97,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
         return requests.groupId().apply(request);
     }
 
-    /// What is asked, in order.
+    /// Returns the partitions of a request, in order.
     public List<Part<P>> parts(Q request) {
         return requests.parts().apply(request);
     }
@@ -111,7 +111,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
                 groupId, part.topicId(), requests.index().applyAsInt(part.content()));
     }
 
-    /// What is answered, in order.
+    /// Returns the partition results of a response, in order.
     public List<Part<A>> answers(R response) {
         return responses.parts().apply(response);
     }
@@ -120,7 +120,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
         return responses.of().apply(answers);
     }
 
-    /// The partition that an answer is about.
+    /// Returns the partition index of a result.
     public int index(A answer) {
         return responses.index().applyAsInt(answer);
     }

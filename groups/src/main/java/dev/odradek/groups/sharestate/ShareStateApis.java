@@ -25,9 +25,10 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest.WriteStateData;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import dev.odradek.wire.message.WriteShareGroupStateResponse.WriteStateResult;
 
-/// What share coordinators are asked.
+/// The APIs of the share coordinator.
 public final class ShareStateApis {
-    /// A group begins to read partitions, or begins anew from an offset.
+    /// Initializes the state of partitions that a group starts to consume, or resets it to an
+    /// offset.
     public static final ShareStateApi<
                     InitializeShareGroupStateRequest,
                     InitializeShareGroupStateResponse,
@@ -35,7 +36,7 @@ public final class ShareStateApis {
                     InitializeShareGroupStateResponse.PartitionResult>
             INITIALIZE = initialize();
 
-    /// A new leader of partitions takes over.
+    /// Reads the state of partitions for a new leader.
     public static final ShareStateApi<
                     ReadShareGroupStateRequest,
                     ReadShareGroupStateResponse,
@@ -43,7 +44,7 @@ public final class ShareStateApis {
                     ReadShareGroupStateResponse.PartitionResult>
             READ = read();
 
-    /// A leader keeps what members have done.
+    /// Persists the delivery state that a leader has accumulated.
     public static final ShareStateApi<
                     WriteShareGroupStateRequest,
                     WriteShareGroupStateResponse,
@@ -51,7 +52,7 @@ public final class ShareStateApis {
                     WriteShareGroupStateResponse.PartitionResult>
             WRITE = write();
 
-    /// A group does not read partitions any more.
+    /// Deletes the state of partitions that a group no longer consumes.
     public static final ShareStateApi<
                     DeleteShareGroupStateRequest,
                     DeleteShareGroupStateResponse,
@@ -59,7 +60,7 @@ public final class ShareStateApis {
                     DeleteShareGroupStateResponse.PartitionResult>
             DELETE = delete();
 
-    /// How far a group is.
+    /// Reads a summary of a group's progress.
     public static final ShareStateApi<
                     ReadShareGroupStateSummaryRequest,
                     ReadShareGroupStateSummaryResponse,

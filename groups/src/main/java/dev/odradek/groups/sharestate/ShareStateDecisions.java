@@ -16,7 +16,8 @@ import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a shard answers about one share partition, and what it writes for it.
+/// Handles the share state requests for one share partition: computes the result and the records to
+/// write.
 ///
 /// Source of rules and errors: Kafka 4.3.1 ShareCoordinatorShard.
 final class ShareStateDecisions {
@@ -26,8 +27,8 @@ final class ShareStateDecisions {
     private ShareStateDecisions() {}
 
     /// Replaces the state with an empty one at the given start offset. A request that timed out is
-    /// sent again, and either copy may arrive last, when members have already settled records. Such
-    /// a duplicate succeeds without changing anything.
+    /// retried, and either copy may arrive last, after members have already settled records. Such a
+    /// duplicate succeeds without changing anything.
     static InitializeShareGroupStateResponse.PartitionResult initialize(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -57,9 +58,10 @@ final class ShareStateDecisions {
         return answer;
     }
 
-    /// Only a reset discards progress, and a reset has an offset and a new state epoch: the group
-    /// epoch rises when the members that made the progress leave. A stored start offset counts as
-    /// progress within its epoch, because a lone snapshot does not show who set it.
+    /// Returns whether the request is a duplicate. Only a reset discards progress, and a reset has
+    /// an offset and a new state epoch, because the group epoch is bumped when the members that
+    /// made the progress leave. A stored start offset counts as progress within its epoch, because
+    /// a snapshot alone does not show which request set it.
     private static boolean isDuplicate(
             InitializeShareGroupStateRequest.PartitionData request,
             ShareState state,
@@ -71,8 +73,8 @@ final class ShareStateDecisions {
         return hasProgress && sameEpoch && request.stateEpoch() != NO_EPOCH;
     }
 
-    /// Merges a leader's changes into the state. Writes can arrive out of order after a time-out,
-    /// so the state only moves forward.
+    /// Merges a leader's changes into the state. Writes can arrive out of order after a timeout, so
+    /// the state only moves forward.
     static WriteShareGroupStateResponse.PartitionResult write(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -111,8 +113,9 @@ final class ShareStateDecisions {
         return new WriteShareGroupStateResponse.PartitionResult().partition(key.partition());
     }
 
-    /// A leader writes with the state epoch that it has read. A higher epoch than the current one
-    /// comes from a deleted group of the same name.
+    /// Returns whether the write belongs to a deleted group with the same ID. A leader writes with
+    /// the state epoch that it read, so only such a group can have a higher epoch than the current
+    /// one.
     private static boolean isOfDeletedState(
             WriteShareGroupStateRequest.PartitionData request, ShareState state) {
         return state.stateEpoch() != NO_EPOCH && request.stateEpoch() > state.stateEpoch();
@@ -131,7 +134,7 @@ final class ShareStateDecisions {
         }
     }
 
-    /// Fences the leaders before the one that asks.
+    /// Returns the state and fences leaders with an earlier epoch than the requester's.
     static ReadShareGroupStateResponse.PartitionResult read(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -199,7 +202,7 @@ final class ShareStateDecisions {
         return new DeleteShareGroupStateResponse.PartitionResult().partition(key.partition());
     }
 
-    /// Writes what is new, or all there is when it is time for that.
+    /// Writes the change as an update, or as a full snapshot if one is due.
     private static void change(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -219,7 +222,7 @@ final class ShareStateDecisions {
         }
     }
 
-    /// Why nothing is done.
+    /// The error with which a request is rejected.
     private record Refusal(ErrorCode error, String message) {
         <A> A answer(ShareStateApi<?, ?, ?, A> api, SharePartitionKey key) {
             return api.refusal(key, error, message).content();
@@ -230,12 +233,12 @@ final class ShareStateDecisions {
         return new Refusal(
                 ErrorCode.INVALID_REQUEST,
                 key.partition() < 0
-                        ? "There is no partition " + key.partition() + "."
+                        ? "Invalid partition index " + key.partition() + "."
                         : "The state of " + key + " must be initialized first.");
     }
 
-    /// @param leaderEpoch of who asks; -1 for none
-    /// @param stateEpoch likewise
+    /// @param leaderEpoch the requester's leader epoch, or -1 for none
+    /// @param stateEpoch the requester's state epoch, or -1 for none
     private static @Nullable Refusal refusal(
             ShareCoordinatorShard shard, SharePartitionKey key, int leaderEpoch, int stateEpoch) {
         if (key.partition() < 0) {
@@ -252,14 +255,14 @@ final class ShareStateDecisions {
         return error == ErrorCode.NONE ? null : new Refusal(error, error.message());
     }
 
-    /// Kafka takes any, and may then never end to combine them.
+    /// Rejects batches with an inverted offset range. Kafka accepts them and can then loop forever
+    /// while combining them.
     private static @Nullable Refusal refusal(List<StateBatch> batches) {
         for (StateBatch batch : batches) {
             if (batch.isEmpty()) {
                 return new Refusal(
                         ErrorCode.INVALID_REQUEST,
-                        "A state batch goes from offset %d to %d."
-                                .formatted(batch.firstOffset(), batch.lastOffset()));
+                        "Invalid state batch: first offset %d is greater than last offset %d.".formatted(batch.firstOffset(), batch.lastOffset()));
             }
         }
         return null;

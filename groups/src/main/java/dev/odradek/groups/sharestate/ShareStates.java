@@ -12,12 +12,11 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.function.Consumer;
 
-/// What the share coordinators of the cluster keep for each partition that a share group reads,
-/// wherever they are.
+/// Access to the share partition state held by the cluster's share coordinators, on any node.
 ///
-/// A request may name partitions of several coordinators. Its answer has each of them, in the order
-/// of the request, with an error where no coordinator could be reached in time; `then` gets it
-/// once, by any thread.
+/// A request may name partitions of several coordinators. The response contains all of them in
+/// request order, with an error for those whose coordinator could not be reached in time. `then` is
+/// called once, on any thread.
 public interface ShareStates {
     void initialize(
             InitializeShareGroupStateRequest request,

@@ -5,21 +5,21 @@ import dev.odradek.wire.coordinator.ShareUpdateValue;
 import dev.odradek.wire.message.ReadShareGroupStateResponse;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
 
-/// Consecutive offsets of a share partition that were delivered alike.
+/// A range of consecutive offsets of a share partition with the same delivery state and count.
 ///
 /// @param deliveryState 0 available, 2 acknowledged, 4 archived
-/// @param deliveryCount how often they were handed to a member
+/// @param deliveryCount the number of times that the records were delivered
 record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short deliveryCount)
         implements Comparable<StateBatch> {
 
     private static final byte ACKNOWLEDGED = 2;
 
-    /// Whether the records are never delivered again.
+    /// Returns whether the records will never be delivered again.
     boolean isSettled() {
         return deliveryState >= ACKNOWLEDGED;
     }
 
-    /// Whether no offset is in it, as only a broken request can have it.
+    /// Returns whether the offset range is empty, which only happens in an invalid request.
     boolean isEmpty() {
         return lastOffset < firstOffset;
     }
@@ -28,8 +28,8 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
         return compareDelivery(other) == 0;
     }
 
-    /// Of two batches with an offset in common, the greater one tells what became of it: deliveries
-    /// are only ever added, and end in the higher states.
+    /// Compares delivery progress. Where two batches overlap, the greater one wins, because
+    /// delivery counts only increase and the terminal states have the higher codes.
     int compareDelivery(StateBatch other) {
         int byCount = Short.compare(deliveryCount, other.deliveryCount);
         return byCount != 0 ? byCount : Byte.compare(deliveryState, other.deliveryState);

@@ -5,21 +5,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Batches of a share partition as one list without an offset in common.
+/// Merges the state batches of a share partition into a list of non-overlapping batches.
 final class StateBatches {
-    /// Of an update that leaves the start offset as it is.
+    /// The start offset of an update that leaves the start offset unchanged.
     static final long SAME_START_OFFSET = -1;
 
     private StateBatches() {}
 
-    /// Lays newer batches over what is known.
+    /// Overlays newer batches on the known ones.
     ///
-    /// A sweep over the batches by rising offset joins neighbours until none of them overlap. What
-    /// it has passed is not looked at again, as in Kafka: two batches that only became alike stay
-    /// two. Source: Kafka 4.3.1 PersisterStateBatchCombiner.
+    /// A sweep in offset order merges neighboring batches until none overlap. As in Kafka, the
+    /// sweep never revisits a batch, so two adjacent batches that become equal later remain
+    /// separate. Source: Kafka 4.3.1 PersisterStateBatchCombiner.
     ///
-    /// @param startOffset offsets below it are left out; [#SAME_START_OFFSET] leaves none out
-    /// @return by rising offset
+    /// @param startOffset offsets below this are dropped; [#SAME_START_OFFSET] drops none
+    /// @return the batches in offset order
     static List<StateBatch> combine(
             Collection<StateBatch> known, Collection<StateBatch> newer, long startOffset) {
         var ahead = new Ahead(known.size() + newer.size());
@@ -57,10 +57,10 @@ final class StateBatches {
 
     /// Adds the batches that keep settled records settled in [#combine], where the higher delivery
     /// count wins. A late release can have a higher count than the acceptance that followed it, if
-    /// the leader loaded the state again in between. The correction goes into the log, so Kafka
+    /// the leader reloaded the state in between. The correction is written to the log, so Kafka
     /// replays it to the same state.
     ///
-    /// @param known by rising offset, without an offset in common
+    /// @param known non-overlapping batches in offset order
     static List<StateBatch> keepSettled(List<StateBatch> known, List<StateBatch> newer) {
         var all = new ArrayList<>(newer);
         for (StateBatch batch : newer) {
@@ -85,7 +85,8 @@ final class StateBatches {
         return all;
     }
 
-    /// Index of the first batch that ends at or after `offset`, or the size of the list.
+    /// Returns the index of the first batch that ends at or after `offset`, or the size of the
+    /// list.
     private static int firstReaching(List<StateBatch> sorted, long offset) {
         int low = 0;
         int high = sorted.size();
@@ -100,8 +101,8 @@ final class StateBatches {
         return low;
     }
 
-    /// What the sweep has before it. Most of it is in order from the beginning; only what is cut on
-    /// the way has to find its place.
+    /// The batches that the sweep has yet to visit. The input is sorted once; only the pieces of
+    /// split batches go through the priority queue.
     private static final class Ahead {
         private final List<StateBatch> sorted;
         private final PriorityQueue<StateBatch> cut = new PriorityQueue<>();
@@ -140,8 +141,8 @@ final class StateBatches {
             return cut.remove();
         }
 
-        /// Adds what two overlapping batches say together: the greater delivery where both say
-        /// something.
+        /// Adds two overlapping batches as non-overlapping pieces. The greater delivery state wins
+        /// where they overlap.
         void overlay(StateBatch one, StateBatch other) {
             boolean oneWins = one.compareDelivery(other) > 0;
             StateBatch whole = oneWins ? one : other;

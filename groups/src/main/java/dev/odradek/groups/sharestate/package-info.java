@@ -1,6 +1,6 @@
-/// The state of partitions that share groups read.
+/// The share coordinator, which stores the state of the partitions that share groups consume.
 ///
-/// Files: records of `__share_group_state`, through its owner.
+/// Files: records of `__share_group_state`, written through the shard's owner.
 ///
 /// Threads: the shard's owner.
 @NullMarked

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Tasks that a member has.
+/// The tasks that a member owns.
 ///
-/// @param active with the member epoch in which it got each
+/// @param active the active tasks, with the member epoch in which each was assigned
 record AssignedTasks(Map<TaskId, Integer> active, Set<TaskId> standby, Set<TaskId> warmup) {
     static final AssignedTasks NONE = new AssignedTasks(Map.of(), Set.of(), Set.of());
 

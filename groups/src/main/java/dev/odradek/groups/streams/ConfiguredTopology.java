@@ -6,23 +6,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a topology comes to with the topics that exist.
+/// A topology resolved against the existing topics.
 ///
-/// @param work by subtopology, in the order of their ids; empty where topics do not fit
-/// @param partitionCounts of internal topics, as they are or are to be
-/// @param missing internal topics that have to be created first, by name
-/// @param problem why there are no tasks yet; null when there are
+/// @param work the tasks of each subtopology, sorted by ID; empty if the topics are not compatible
+///   with the topology
+/// @param partitionCounts the actual or required partition counts of the internal topics
+/// @param missing the internal topics that must be created first, by name
+/// @param problem the reason that tasks cannot be assigned yet, or null if they can
 record ConfiguredTopology(
         SortedMap<String, Work> work,
         Map<String, Integer> partitionCounts,
         Map<String, CreatableTopic> missing,
         @Nullable Problem problem) {
-    /// What there is to do in a subtopology.
+    /// The tasks of one subtopology.
     ///
-    /// @param isStateful whether its tasks have state, which standbys copy
+    /// @param isStateful whether the tasks have state, which standby tasks replicate
     record Work(int taskCount, boolean isStateful) {}
 
-    /// @param status null when it will never work: the application needs another topology
+    /// @param status null if the topology is invalid and the application must change it
     record Problem(@Nullable StatusCode status, String detail) {}
 
     static ConfiguredTopology failed(Problem problem) {

@@ -2,22 +2,23 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.groups.heartbeat.MemberEpochs;
 
-/// What a member has, and how far it is.
+/// The current assignment and reconciliation state of a member.
 ///
-/// @param epoch of the target assignment that it has come to
-/// @param previousEpoch before that: it may not have heard of the newest yet
-/// @param revoking tasks that it has been told to give up
+/// @param epoch the target assignment epoch that the member has reached
+/// @param previousEpoch the member's previous epoch, kept because it may not have received the
+///   latest one yet
+/// @param revoking the tasks pending revocation
 record CurrentTasks(
         int epoch,
         int previousEpoch,
         MemberState state,
         AssignedTasks assigned,
         AssignedTasks revoking) {
-    /// Of a member that joins.
+    /// The state of a joining member.
     static final CurrentTasks NOTHING =
             new CurrentTasks(0, 0, MemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
 
-    /// Of a member that the log is about to forget.
+    /// The state of a member whose records are being deleted.
     static final CurrentTasks GONE =
             new CurrentTasks(
                     MemberEpochs.LEAVING,

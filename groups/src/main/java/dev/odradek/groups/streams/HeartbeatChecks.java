@@ -9,18 +9,19 @@ import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is wrong with a StreamsGroupHeartbeat whoever coordinates the group.
+/// The validation of a StreamsGroupHeartbeat that needs no coordinator state.
 ///
 /// Source of checks, order and messages: Kafka 4.3.1 GroupCoordinatorService.
 final class HeartbeatChecks {
     private static final int UNCHANGED = -1;
 
-    /// What they are worth to each other is found out by looking at all of them again and again.
+    /// Limits the cost of resolving the dependencies between subtopologies, which takes repeated
+    /// passes over all of them.
     private static final int SUBTOPOLOGIES_MAX = 2_000;
 
     private HeartbeatChecks() {}
 
-    /// @return null when the coordinator may decide
+    /// @return the error, or null if the request is valid
     static @Nullable HeartbeatError check(StreamsGroupHeartbeatRequest q) {
         String fault = unsupported(q);
         fault = fault == null ? fault(q) : fault;

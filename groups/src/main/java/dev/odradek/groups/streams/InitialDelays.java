@@ -4,12 +4,12 @@ import dev.odradek.groups.shard.CoordinatorResult;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Groups that wait for more members before their first assignment, so that an application that
-/// starts is not assigned anew with each of its threads.
+/// Tracks the groups that wait for more members before their first assignment, so that a starting
+/// application does not rebalance once per stream thread.
 final class InitialDelays {
     private final Set<String> waiting = new HashSet<>();
 
-    /// Has the group wait from now on, unless it does already.
+    /// Starts the group's initial delay, unless it is already running.
     void begin(String groupId, int delayMs, CoordinatorResult result) {
         if (delayMs > 0 && waiting.add(groupId)) {
             result.schedule(new InitialDelayTimer(groupId), delayMs);
@@ -20,7 +20,7 @@ final class InitialDelays {
         return waiting.contains(groupId);
     }
 
-    /// The group's timer ran out.
+    /// Called when the group's initial delay expires.
     void onTimer(String groupId) {
         waiting.remove(groupId);
     }

@@ -8,12 +8,14 @@ import java.util.function.Consumer;
 /// Creates the repartition and changelog topics of streams groups.
 @FunctionalInterface
 public interface InternalTopics {
-    /// Begins to create topics, with the rights of a group's member.
+    /// Starts creating topics with the permissions of a group member.
     ///
-    /// @param topics that do not exist; those that are being created already may be among them
-    /// @param heartbeatIntervalMs after which the member asks again
-    /// @param onBegun takes what keeps the topics from being created, for the member's log, empty
-    ///   when nothing is known to do so; from any thread
+    /// @param topics the missing topics, which may include topics whose creation is already in
+    ///   progress
+    /// @param heartbeatIntervalMs the interval after which the member's next heartbeat repeats this
+    ///   call
+    /// @param onBegun called on any thread with the reason that the topics cannot be created, for
+    ///   the member's log, or with an empty string if none is known
     void create(
             ClientContext member,
             Collection<CreatableTopic> topics,

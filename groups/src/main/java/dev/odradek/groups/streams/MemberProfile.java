@@ -3,15 +3,15 @@ package dev.odradek.groups.streams;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a member says of itself.
+/// The metadata that a member reports about itself.
 ///
-/// @param instanceId always null: there are no static members yet, but a later release may have
-///   written one
-/// @param clientHost as Kafka words it: `/127.0.0.1`
-/// @param rebalanceTimeoutMs how long it may take to give up tasks; -1 when unknown
-/// @param topologyEpoch of the topology that it runs; -1 when unknown
-/// @param processId of the Streams client that it is a thread of
-/// @param endpoint where others may ask for its state
+/// @param instanceId null unless a later release wrote it, because static members are not supported
+///   yet
+/// @param clientHost in Kafka's format, such as `/127.0.0.1`
+/// @param rebalanceTimeoutMs how long the member may take to revoke tasks, or -1 if unknown
+/// @param topologyEpoch the epoch of the member's topology, or -1 if unknown
+/// @param processId the ID of the Streams client in which the member runs as a thread
+/// @param endpoint the member's endpoint for interactive queries
 record MemberProfile(
         @Nullable String instanceId,
         @Nullable String rackId,
@@ -24,7 +24,7 @@ record MemberProfile(
         Map<String, String> clientTags) {
     record Endpoint(String host, int port) {}
 
-    /// Of a member that has not said anything yet.
+    /// The profile of a member that has not reported anything yet.
     static final MemberProfile UNKNOWN =
             new MemberProfile(null, null, "", "", -1, -1, "", null, Map.of());
 

@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What follows from one heartbeat of a member that joins or stays: records, which take effect
-/// after the decision, and a response.
+/// Processes one heartbeat of a joining or existing member. The outcome is a response and records
+/// that take effect after the operation.
 ///
 /// ```
 /// member -> topology -> its topics -> group epoch -> target assignment -> member's tasks
@@ -38,7 +38,7 @@ final class MemberReport {
     private static final int UNCHANGED = -1;
     private static final int NOT_READY = -1;
 
-    /// What the member is to have, and the group epoch that this is for.
+    /// The member's target tasks and the group epoch for which they were computed.
     private record Target(int epoch, Tasks tasks) {}
 
     private final StreamsGroupHeartbeatRequest request;
@@ -52,12 +52,12 @@ final class MemberReport {
     private final StreamsGroupHeartbeatResponse response = new StreamsGroupHeartbeatResponse();
     private StreamsMember member;
 
-    /// Whether the group's epoch has to rise.
+    /// Whether the group epoch must be bumped.
     private boolean isDue;
 
-    /// @param group the member's, [StreamsGroupStore#unlisted] if it is new
-    /// @param before the member as it was
-    /// @param topics those of this decision
+    /// @param group the member's group; [StreamsGroupStore#unlisted] if the group is new
+    /// @param before the member's state before this heartbeat
+    /// @param topics the topic metadata for this operation
     MemberReport(
             ClientContext client,
             StreamsGroupHeartbeatRequest request,
@@ -75,7 +75,7 @@ final class MemberReport {
         member = before.with(profile(before.profile(), client, request));
     }
 
-    /// What the member says now, and for the rest what it said before.
+    /// Merges the fields that the request sets into the member's previous profile.
     private static MemberProfile profile(
             MemberProfile before, ClientContext client, StreamsGroupHeartbeatRequest q) {
         StreamsGroupHeartbeatRequest.Endpoint endpoint = q.userEndpoint();
@@ -102,7 +102,7 @@ final class MemberReport {
                 tags);
     }
 
-    /// The tasks that the member says it has; null when it says nothing.
+    /// Returns the tasks that the member reports as owned, or null if not reported.
     static @Nullable Tasks owned(StreamsGroupHeartbeatRequest q) {
         return q.activeTasks() == null || q.standbyTasks() == null || q.warmupTasks() == null
                 ? null
@@ -117,10 +117,10 @@ final class MemberReport {
         return tasks;
     }
 
-    /// Decides on everything. Until the caller has appended [#records], nobody else sees it.
+    /// Processes the heartbeat. The changes are not visible until the caller appends [#records].
     ///
-    /// @param result takes timers
-    /// @return why the member does not get what it asks for; null when it does
+    /// @param result receives timer changes
+    /// @return the error, or null on success
     @Nullable HeartbeatError decide(CoordinatorResult result) {
         String groupId = group.groupId();
         if (!member.equals(before)) {
@@ -136,7 +136,7 @@ final class MemberReport {
         } else if (topology == null) {
             return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
-                    "The log has lost the group's topology. The member must rejoin with it.");
+                    "The group has no stored topology. The member must rejoin with its" + " topology.");
         } else if (sent != null
                 && sent.epoch() >= topology.epoch()
                 && !Topology.of(sent).equals(topology)) {
@@ -165,9 +165,9 @@ final class MemberReport {
         return null;
     }
 
-    /// Looks at the topology's topics, if they are not what they were.
+    /// Resolves the topology again if its topics changed.
     ///
-    /// @return their hash
+    /// @return the hash of the topology's topics
     private long configure(Topology topology) {
         long knownHash = group.epochs().metadataHash();
         boolean isConfigured = group.topology() != null && group.configured() != null;
@@ -216,7 +216,7 @@ final class MemberReport {
         return null;
     }
 
-    /// @return the group epoch from now on
+    /// @return the group epoch, after a bump if one was needed
     private int raiseEpoch(long metadataHash, int validatedTopology) {
         StreamsGroup.Epochs epochs = group.epochs();
         Map<String, String> configs = TargetTasks.configs(settings);
@@ -298,7 +298,8 @@ final class MemberReport {
         if (isNew && member.profile().endpoint() != null) {
             group.raiseEndpointsEpoch();
         }
-        // The last response may have been lost: its tasks would wait for somebody for ever.
+        // Resend the assignment if the member owns other tasks: the last response may have been
+        // lost, and its tasks would never be run.
         Tasks owned = owned(request);
         if (isNew || (owned != null && !owned.equals(assigned.tasks()))) {
             response.activeTasks(taskIds(assigned.active().keySet()))
@@ -336,12 +337,12 @@ final class MemberReport {
         return all;
     }
 
-    /// What the group's log is to say.
+    /// Returns the records to append.
     List<CoordinatorRecord> records() {
         return records;
     }
 
-    /// Whether the group's epoch rises.
+    /// Returns whether the group epoch was bumped.
     boolean isRebalance() {
         return isDue;
     }

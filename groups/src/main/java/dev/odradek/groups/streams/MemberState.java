@@ -1,22 +1,22 @@
 package dev.odradek.groups.streams;
 
-/// Where a member is on its way to the target assignment.
+/// The state of a member's reconciliation with the target assignment.
 ///
 /// ```
-///          new target, it has to give up tasks
+///          new target, must revoke tasks
 ///   STABLE ------------------------------------> UNREVOKED_TASKS
 ///     ^  \                                         |
-///     |   \ new target, others still have tasks    | it has given them up
+///     |   \ new target, others still own tasks     | revocation acknowledged
 ///     |    v                                       v
 ///     +-- UNRELEASED_TASKS <-----------------------+--> STABLE
 /// ```
 ///
-/// Source: Kafka 4.3.1 streams.MemberState, also of the codes.
+/// Source of the states and their codes: Kafka 4.3.1 streams.MemberState.
 enum MemberState {
     STABLE(1),
     UNREVOKED_TASKS(2),
     UNRELEASED_TASKS(3),
-    /// A later release wrote it.
+    /// A state written by a later release.
     UNKNOWN(127);
 
     private final byte code;

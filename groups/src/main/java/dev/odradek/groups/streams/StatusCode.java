@@ -2,7 +2,7 @@ package dev.odradek.groups.streams;
 
 import dev.odradek.wire.message.StreamsGroupHeartbeatResponse.Status;
 
-/// What members are told besides their tasks. Source: Kafka 4.3.1
+/// The status codes that a heartbeat response reports along with the tasks. Source: Kafka 4.3.1
 /// StreamsGroupHeartbeatResponse.Status.
 enum StatusCode {
     STALE_TOPOLOGY(0),

@@ -11,19 +11,19 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each task to one member, and copies of its state to others, so that members keep what they
-/// had and all have about the same number.
+/// Assigns each active task to one member and its standby tasks to others, so that members keep
+/// their previous tasks where possible and all have about the same number.
 ///
-/// Who comes first among equals follows from the order of hash tables. They have the sizes of
-/// Kafka's: after a coordinator moves between the two, nobody has to give up a task for nothing.
+/// Ties are broken by hash table iteration order. The tables have the same capacities as Kafka's,
+/// so moving a group between a Kafka coordinator and this one revokes no task needlessly.
 ///
 /// Source of the rules: Kafka 4.3.2 StickyTaskAssignor, ProcessState.
 final class StickyTaskAssignor {
-    /// @param before what the last assignment gave it
+    /// @param before the member's tasks in the previous assignment
     record Member(String processId, Tasks before) {}
 
-    /// How many tasks a member may take before others have as many. Whoever is full leaves the rest
-    /// to be shared by the others.
+    /// The maximum number of tasks per member. When a member reaches it, the quota is recomputed
+    /// for the remaining tasks and members.
     private static final class Quota {
         private int tasks;
         private int members;
@@ -43,7 +43,7 @@ final class StickyTaskAssignor {
             return worker.taskCount() < each;
         }
 
-        /// @param count of tasks that a member has now
+        /// @param count the number of tasks that the member has after an assignment
         void took(int count) {
             if (count == each) {
                 tasks -= count;
@@ -77,7 +77,8 @@ final class StickyTaskAssignor {
         quota = new Quota(all, members.size());
         clients = new HashMap<>(members.size());
         members.forEach((memberId, member) -> {
-            // Not computeIfAbsent(), which puts an entry before others in the same place.
+            // Avoid computeIfAbsent(), which inserts at the head of a bucket and so changes the
+            // iteration order.
             var newClient = new StreamsClient();
             StreamsClient known = clients.putIfAbsent(member.processId(), newClient);
             Worker worker = (known == null ? newClient : known).addMember(memberId);
@@ -89,10 +90,10 @@ final class StickyTaskAssignor {
         });
     }
 
-    /// @param members at least one, by id
-    /// @param subtopologies by id
-    /// @param standbyReplicas wanted for each task with state; there are fewer where there are not
-    ///   enough processes
+    /// @param members at least one member, by ID
+    /// @param subtopologies the subtopologies, by ID
+    /// @param standbyReplicas the desired number of standbys per stateful task; fewer are assigned
+    ///   if there are not enough processes
     /// @return the tasks of every member
     static Map<String, Tasks> assign(
             Map<String, Member> members, Map<String, Work> subtopologies, int standbyReplicas) {
@@ -116,13 +117,13 @@ final class StickyTaskAssignor {
         return tasks;
     }
 
-    // Tasks to work on.
+    // Active tasks
 
     private void assignActive(List<TaskId> tasks) {
         tasks.sort(BY_PARTITION);
         tasks.removeIf(task -> keepsActive(activeBefore.get(task), task));
         tasks.removeIf(task -> keepsActive(leastLoaded(standbyBefore.get(task), null), task));
-        // Neighbours go to different processes.
+        // Adjacent tasks go to different processes.
         tasks.sort(null);
         PriorityQueue<StreamsClient> byLoad = clientsByLoad();
         for (TaskId task : tasks) {
@@ -151,9 +152,9 @@ final class StickyTaskAssignor {
         return byLoad;
     }
 
-    /// Of those who had a copy of a task's state, the one with the least to do.
+    /// Returns the least loaded of the members that previously had a standby of a task.
     ///
-    /// @param absent a task that its process must not have; null for any
+    /// @param absent a task that the member's process must not have, or null for no restriction
     private static @Nullable Worker leastLoaded(
             @Nullable List<Worker> before, @Nullable TaskId absent) {
         if (before == null) {
@@ -173,7 +174,7 @@ final class StickyTaskAssignor {
         return least;
     }
 
-    // Copies of state.
+    // Standby tasks
 
     private void assignStandby(List<TaskId> tasks) {
         tasks.sort(BY_PARTITION.reversed());
@@ -195,7 +196,7 @@ final class StickyTaskAssignor {
         }
     }
 
-    /// Who had the task, or a copy of its state, gets a copy.
+    /// Tries to assign a standby to a member that previously had the task as active or standby.
     private boolean keepsState(TaskId task) {
         Worker active = activeBefore.get(task);
         if (active != null && !active.client().has(task) && quota.hasRoom(active)) {
@@ -210,7 +211,7 @@ final class StickyTaskAssignor {
         return false;
     }
 
-    /// @return false when every process has the task already
+    /// @return false if every process already has the task
     private boolean copyToLeastLoaded(TaskId task, PriorityQueue<StreamsClient> byLoad) {
         var passedOver = new ArrayDeque<StreamsClient>();
         StreamsClient least = byLoad.poll();

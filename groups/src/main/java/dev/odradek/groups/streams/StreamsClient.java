@@ -8,10 +8,10 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One process of an application while tasks are assigned: its threads, which are the members of
-/// the group, and what each of them has got so far.
+/// One process of an application during task assignment: its threads, which are the group's
+/// members, and the tasks assigned to each so far.
 final class StreamsClient {
-    /// One member.
+    /// One member, which is a stream thread of the process.
     static final class Worker {
         private final StreamsClient client;
         private final Set<TaskId> active = new HashSet<>();
@@ -33,7 +33,7 @@ final class StreamsClient {
             return new Tasks(active, standby, Set.of());
         }
 
-        /// @return how many tasks the member has now
+        /// @return the member's task count after the assignment
         int take(TaskId task, boolean isActive) {
             client.byLoad = null;
             return add(task, isActive);
@@ -51,7 +51,7 @@ final class StreamsClient {
     private final Set<TaskId> tasks = new HashSet<>();
     private int taskCount;
 
-    /// The members, least loaded first; null when somebody took a task out of turn.
+    /// The members, least loaded first. Reset to null when a task is assigned directly to a member.
     private @Nullable PriorityQueue<Worker> byLoad;
 
     Worker addMember(String memberId) {
@@ -60,7 +60,7 @@ final class StreamsClient {
         return worker;
     }
 
-    /// Tasks for each member.
+    /// Returns the average number of tasks per member.
     double load() {
         return (double) taskCount / workers.size();
     }
@@ -69,9 +69,9 @@ final class StreamsClient {
         return tasks.contains(task);
     }
 
-    /// Gives a task to the member that has the fewest.
+    /// Assigns a task to the member with the fewest tasks.
     ///
-    /// @return how many tasks that member has now
+    /// @return that member's task count after the assignment
     int take(TaskId task, boolean isActive) {
         if (byLoad == null) {
             byLoad = new PriorityQueue<>(Comparator.comparingInt(Worker::taskCount));

@@ -22,20 +22,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A streams group as its records tell of it, and a little that is lost with the shard.
+/// The state of a streams group, built from its records, plus some transient state that is lost
+/// with the shard.
 ///
-/// Source of the answers: Kafka 4.3.1 StreamsGroup.
+/// Source of the results: Kafka 4.3.1 StreamsGroup.
 @OwnedBy("coordinator queue")
 final class StreamsGroup extends HeartbeatGroup {
-    /// How far the group is.
+    /// The epochs of the group and of its target assignment.
     ///
-    /// @param group rises with everything that asks for a new target assignment
-    /// @param metadataHash of the topology's topics, when `group` rose last
-    /// @param validatedTopology the epoch of the topology whose topics are all there; -1 for none
-    /// @param assignmentConfigs by which tasks are assigned
-    /// @param assignment the group epoch that the target assignment is for; -1 when that was
-    ///   deleted
-    /// @param assignedAtMs wall time of the target assignment; 0 when there was none
+    /// @param group increases with every change that requires a new target assignment
+    /// @param metadataHash the hash of the topology's topics when `group` last increased
+    /// @param validatedTopology the epoch of the topology whose topics all exist, or -1 for none
+    /// @param assignmentConfigs the configs that the assignor uses
+    /// @param assignment the group epoch of the target assignment, or -1 if that was deleted
+    /// @param assignedAtMs the wall-clock time of the target assignment, or 0 if there was none
     record Epochs(
             int group,
             long metadataHash,
@@ -80,16 +80,17 @@ final class StreamsGroup extends HeartbeatGroup {
     private final UndoValue<Epochs> epochs;
     private final UndoValue<Optional<Topology>> topology;
 
-    // What is not in records.
+    // Transient state, not persisted in records
 
     private @Nullable ConfiguredTopology configured;
 
-    /// Who has the whole application stop, until no member is left.
+    /// The member that requested a shutdown of the whole application. Cleared when the group
+    /// becomes empty.
     private @Nullable String shutdownRequester;
 
     private int endpointsEpoch;
 
-    /// @param topics the newest metadata, each time
+    /// @param topics supplies the latest topic metadata on each call
     StreamsGroup(String groupId, Supplier<TopicsView> topics, InitialDelays delays, UndoLog undo) {
         this.groupId = groupId;
         this.topics = topics;
@@ -101,9 +102,9 @@ final class StreamsGroup extends HeartbeatGroup {
         topology = new UndoValue<>(undo, Optional.empty());
     }
 
-    // Members and their tasks.
+    // Members and their tasks
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     Collection<StreamsMember> members() {
         return members.view().values();
     }
@@ -112,7 +113,7 @@ final class StreamsGroup extends HeartbeatGroup {
         return memberId == null ? null : members.get(memberId);
     }
 
-    /// Adds a member or takes the place of what was known of it.
+    /// Adds a member or replaces its previous state.
     void put(StreamsMember member) {
         owners.changed(members.put(member.memberId(), member), member);
     }
@@ -128,12 +129,12 @@ final class StreamsGroup extends HeartbeatGroup {
         return owners;
     }
 
-    /// What the target assignment gives a member; null when it does not know the member.
+    /// Returns the member's target assignment, or null if the member has none.
     @Nullable Tasks target(String memberId) {
         return targets.get(memberId);
     }
 
-    /// @param tasks null when the target assignment does not know the member any more
+    /// @param tasks null to remove the member from the target assignment
     void target(String memberId, @Nullable Tasks tasks) {
         if (tasks == null) {
             targets.remove(memberId);
@@ -150,7 +151,7 @@ final class StreamsGroup extends HeartbeatGroup {
         epochs.set(newEpochs);
     }
 
-    // The topology.
+    // Topology
 
     @Nullable Topology topology() {
         return topology.get().orElse(null);
@@ -160,7 +161,7 @@ final class StreamsGroup extends HeartbeatGroup {
         topology.set(Optional.ofNullable(newTopology));
     }
 
-    /// What the topology came to when somebody looked last; null when nobody has.
+    /// Returns the most recently resolved topology, or null if it has not been resolved yet.
     @Nullable ConfiguredTopology configured() {
         return configured;
     }
@@ -174,18 +175,19 @@ final class StreamsGroup extends HeartbeatGroup {
         return epochs().metadataHash();
     }
 
-    // What members tell each other.
+    // State that is relayed between members
 
     @Nullable String shutdownRequester() {
         return shutdownRequester;
     }
 
-    /// The first one is remembered.
+    /// Records a shutdown request. Only the first requester is kept.
     void requestShutdown(String memberId) {
         shutdownRequester = shutdownRequester == null ? memberId : shutdownRequester;
     }
 
-    /// Rises when a member that can be asked for its state has got other tasks.
+    /// Returns an epoch that increases whenever the tasks of a member with an interactive query
+    /// endpoint change.
     int endpointsEpoch() {
         return endpointsEpoch;
     }
@@ -194,7 +196,7 @@ final class StreamsGroup extends HeartbeatGroup {
         endpointsEpoch++;
     }
 
-    // As any group.
+    // Group interface
 
     @Override
     public String groupId() {
@@ -245,7 +247,7 @@ final class StreamsGroup extends HeartbeatGroup {
         return OffsetChecks.checkCommit(this, who, member(who.memberId()));
     }
 
-    /// A member that has not heard of its newest epoch may commit for tasks that it has had since.
+    /// A member with a stale epoch may still commit for a task that it has owned since that epoch.
     @Override
     public ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
         StreamsMember member = member(who.memberId());

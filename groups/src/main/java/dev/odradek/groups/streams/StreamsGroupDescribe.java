@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// StreamsGroupDescribe.
+/// Handles StreamsGroupDescribe.
 ///
 /// Source: Kafka 4.3.1 StreamsGroup.asDescribedGroup.
 public final class StreamsGroupDescribe {

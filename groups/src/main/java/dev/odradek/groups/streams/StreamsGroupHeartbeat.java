@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// StreamsGroupHeartbeat: a member joins, reports, or leaves, and hears which tasks it is to have.
+/// Handles StreamsGroupHeartbeat, with which a member joins, reports its state or leaves, and
+/// receives its tasks.
 ///
 /// Source of checks, errors and messages: Kafka 4.3.1 GroupMetadataManager,
 /// GroupCoordinatorService.
@@ -55,9 +56,9 @@ public final class StreamsGroupHeartbeat {
         this.onRebalance = onRebalance;
     }
 
-    /// Finds what is wrong with a request whoever coordinates the group.
+    /// Performs the validation that needs no coordinator state.
     ///
-    /// @return the rejection; null when the coordinator may decide
+    /// @return the error response, or null if the request is valid
     public static @Nullable StreamsGroupHeartbeatResponse checkRequest(
             StreamsGroupHeartbeatRequest request) {
         HeartbeatError rejection = HeartbeatChecks.check(request);
@@ -70,7 +71,7 @@ public final class StreamsGroupHeartbeat {
                 .errorMessage(rejection.message());
     }
 
-    /// @param q that [#checkRequest] has nothing against
+    /// @param q a request that passed [#checkRequest]
     public void heartbeat(
             ClientContext client,
             StreamsGroupHeartbeatRequest q,
@@ -130,7 +131,7 @@ public final class StreamsGroupHeartbeat {
                 response);
     }
 
-    // Who may.
+    // Member validation
 
     private @Nullable HeartbeatError checkGroup(
             @Nullable Group known, StreamsGroupHeartbeatRequest q) {
@@ -162,7 +163,7 @@ public final class StreamsGroupHeartbeat {
                     "The streams group member is in a unknown state. The member must abandon all"
                             + " its tasks and rejoin.");
         }
-        // The response with the newest epoch may have been lost.
+        // The response that carried the latest epoch may have been lost.
         boolean missedOne =
                 received == current.previousEpoch()
                         && owned != null
@@ -175,10 +176,10 @@ public final class StreamsGroupHeartbeat {
         return HeartbeatError.fencedEpoch(GroupType.STREAMS, received, current.epoch());
     }
 
-    // Members whose topics are missing.
+    // Missing internal topics
 
-    /// Has internal topics created before a response leaves, as far as that takes no time: the
-    /// member hears what is in the way.
+    /// Wraps `future` so that creation of the internal topics starts before the response is sent.
+    /// The response does not wait for the creation, but reports any known obstacle to it.
     private ResponseFuture<StreamsGroupHeartbeatResponse> creatingFirst(
             ClientContext client,
             List<CreatableTopic> missing,
@@ -214,7 +215,7 @@ public final class StreamsGroupHeartbeat {
         return response;
     }
 
-    // Members that go.
+    // Leaving the group
 
     private StreamsGroupHeartbeatResponse leave(
             @Nullable Group known, StreamsGroupHeartbeatRequest q, CoordinatorResult result) {

@@ -21,7 +21,7 @@ import dev.odradek.wire.coordinator.StreamsGroupTopologyValue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The streams groups of a shard, and what records do to them.
+/// Holds the streams groups of a shard and applies records to them.
 @OwnedBy("coordinator queue")
 final class StreamsGroupStore {
     private final GroupDirectory directory;
@@ -40,17 +40,18 @@ final class StreamsGroupStore {
         this.undo = undo;
     }
 
-    /// @return null when there is none, or a group of another type
+    /// @return the group, or null if it does not exist or has another type
     @Nullable StreamsGroup get(String groupId) {
         return directory.get(groupId) instanceof StreamsGroup group ? group : null;
     }
 
-    /// A group that nobody else sees. Its first record makes the one that stays.
+    /// Returns a temporary group that is not in the directory. The permanent group is created when
+    /// its first record is replayed.
     StreamsGroup unlisted(String groupId) {
         return new StreamsGroup(groupId, topics, delays, undo);
     }
 
-    /// @return false when the record is of another kind
+    /// @return false if the record is not a streams group record
     boolean replay(CoordinatorRecord record) {
         Message value = record.value();
         switch (record.key()) {
@@ -105,7 +106,7 @@ final class StreamsGroupStore {
                 }
             }
             case StreamsGroupCurrentMemberAssignmentKey key -> {
-                // It may stand before the member's other record, once the log is compacted.
+                // After compaction, this record may precede the member's metadata record.
                 if (value instanceof StreamsGroupCurrentMemberAssignmentValue v) {
                     StreamsGroup group = getOrCreate(key.groupId());
                     group.put(known(group, key.memberId()).with(StreamsRecords.current(v)));
@@ -131,7 +132,7 @@ final class StreamsGroupStore {
         return group;
     }
 
-    /// A tombstone makes no group.
+    /// Returns the group that a record applies to. A tombstone does not create a group.
     private @Nullable StreamsGroup groupFor(String groupId, @Nullable Message value) {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }

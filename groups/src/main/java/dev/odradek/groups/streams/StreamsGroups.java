@@ -12,7 +12,8 @@ import dev.odradek.groups.shard.UndoLog;
 import java.util.ArrayList;
 import java.util.function.Supplier;
 
-/// The streams groups of a shard: a class for each API, and what records and timers mean.
+/// The streams groups of a shard. Handles record replay and timers, and has one delegate for each
+/// API.
 @OwnedBy("coordinator queue")
 public final class StreamsGroups {
     private final GroupDirectory directory;
@@ -23,8 +24,8 @@ public final class StreamsGroups {
     private final StreamsGroupHeartbeat heartbeat;
     private final StreamsGroupDescribe describe;
 
-    /// @param topics the newest metadata, each time
-    /// @param onRebalance told when a heartbeat makes a group's epoch rise
+    /// @param topics supplies the latest topic metadata on each call
+    /// @param onRebalance called when a heartbeat bumps a group's epoch
     public StreamsGroups(
             GroupDirectory directory,
             UndoLog undo,
@@ -57,14 +58,14 @@ public final class StreamsGroups {
         return describe;
     }
 
-    /// Whether there is a streams group of that id, without members.
+    /// Returns whether this is a streams group without members.
     public boolean isEmpty(String groupId) {
         return store.get(groupId) instanceof StreamsGroup group && group.isEmpty();
     }
 
-    /// Makes room for a classic group. The offsets stay.
+    /// Deletes the group so that a classic group can replace it. Committed offsets are kept.
     ///
-    /// @param groupId of an empty streams group
+    /// @param groupId the ID of an empty streams group
     public void giveWay(String groupId, CoordinatorResult result) {
         if (store.get(groupId) instanceof StreamsGroup group) {
             group.onDelete(result);
@@ -75,7 +76,7 @@ public final class StreamsGroups {
         }
     }
 
-    /// @return false when the record is of another kind
+    /// @return false if the record is not a streams group record
     public boolean replay(CoordinatorRecord record) {
         return store.replay(record);
     }
@@ -102,8 +103,8 @@ public final class StreamsGroups {
         }
     }
 
-    /// The first assignment, after all members had time to come. Should nobody have looked at the
-    /// topics since the first of them came, their next heartbeat brings it.
+    /// Computes the first assignment after the initial delay. If the topology has not been resolved
+    /// since the first member joined, the next heartbeat computes it instead.
     private void assign(StreamsGroup group, CoordinatorResult result) {
         StreamsGroup.Epochs epochs = group.epochs();
         ConfiguredTopology configured = group.configured();

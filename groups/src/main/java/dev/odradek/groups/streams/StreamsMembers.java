@@ -4,7 +4,7 @@ import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 
-/// Members that go, and the timers of those that stay.
+/// Removes the members of streams groups and starts the timers of those that remain.
 final class StreamsMembers {
     private final StreamsGroupStore store;
     private final StreamsSettings settings;
@@ -14,10 +14,10 @@ final class StreamsMembers {
         this.settings = settings;
     }
 
-    /// A member is gone, or taken for it; who stays gets its tasks.
+    /// Removes a member that left or timed out. Its tasks are reassigned to the remaining members.
     void remove(StreamsGroup group, StreamsMember member, CoordinatorResult result) {
         String groupId = group.groupId();
-        // The decision ends timers: they begin anew should it not reach the log.
+        // This operation cancels timers, so restart them if its records are not committed.
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
                 await(groupId, next);
@@ -40,7 +40,7 @@ final class StreamsMembers {
         MemberTimers.cancel(group, member.memberId(), result);
     }
 
-    /// Starts the timers of all members, as after a load.
+    /// Starts the timers of all members, as after loading.
     void await(String groupId, CoordinatorResult result) {
         StreamsGroup group = store.get(groupId);
         if (group != null) {

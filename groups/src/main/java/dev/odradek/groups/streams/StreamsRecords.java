@@ -24,13 +24,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Streams groups as records of `__consumer_offsets`, and back.
+/// Converts between streams groups and records of `__consumer_offsets`.
 ///
 /// Source: Kafka 4.3.1 StreamsCoordinatorRecordHelpers.
 final class StreamsRecords {
     private StreamsRecords() {}
 
-    // The group.
+    // Group
 
     static CoordinatorRecord group(String groupId, StreamsGroup.Epochs epochs) {
         var value =
@@ -119,7 +119,7 @@ final class StreamsRecords {
                         .assignmentTimestamp(atMs));
     }
 
-    /// All that make the log forget the group, members first.
+    /// Returns the tombstones that delete the group, members first.
     static List<CoordinatorRecord> tombstones(StreamsGroup group) {
         String groupId = group.groupId();
         var tombstones = new ArrayList<CoordinatorRecord>();
@@ -136,7 +136,7 @@ final class StreamsRecords {
         return tombstones;
     }
 
-    // Members.
+    // Members
 
     static CoordinatorRecord profile(String groupId, StreamsMember member) {
         MemberProfile profile = member.profile();
@@ -236,7 +236,7 @@ final class StreamsRecords {
                         new StreamsGroupMemberMetadataKey().groupId(groupId).memberId(memberId)));
     }
 
-    // What members are to have.
+    // Target assignments
 
     static CoordinatorRecord target(String groupId, String memberId, Tasks tasks) {
         return record(
@@ -272,9 +272,9 @@ final class StreamsRecords {
         return tasks;
     }
 
-    // Tasks.
+    // Tasks
 
-    /// The partitions of tasks by subtopology, both in order.
+    /// Groups the tasks' partitions by subtopology, both in sorted order.
     static Map<String, List<Integer>> bySubtopology(Collection<TaskId> tasks) {
         var all = new TreeMap<String, List<Integer>>();
         tasks.stream()
@@ -308,7 +308,7 @@ final class StreamsRecords {
         return all;
     }
 
-    /// @param memberEpoch stands for the epochs that Kafka before 4.3 did not write
+    /// @param memberEpoch the fallback for assignment epochs, which Kafka before 4.3 did not write
     private static Map<TaskId, Integer> epochs(
             List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> all, int memberEpoch) {
         var tasks = new HashMap<TaskId, Integer>();

@@ -2,16 +2,18 @@ package dev.odradek.groups.streams;
 
 import java.util.function.Function;
 
-/// What the broker's settings say about streams groups.
+/// The broker settings that apply to streams groups.
 ///
 /// @param maxSize `group.streams.max.size`
-/// @param ofGroup what may differ from group to group; asked again each time
+/// @param ofGroup the settings that can be overridden per group; called on each use
 public record StreamsSettings(int maxSize, Function<String, OfGroup> ofGroup) {
-    /// @param sessionTimeoutMs how long a member may be silent
-    /// @param heartbeatIntervalMs how often it is told to report
-    /// @param assignmentIntervalMs least time between two target assignments
+    /// The effective settings of one group.
+    ///
+    /// @param sessionTimeoutMs how long a member may go without a heartbeat
+    /// @param heartbeatIntervalMs how often members should send a heartbeat
+    /// @param assignmentIntervalMs the minimum time between two target assignments
     /// @param initialDelayMs how long the first assignment waits for more members
-    /// @param standbyReplicas copies of each task's state
+    /// @param standbyReplicas the number of standby replicas per stateful task
     public record OfGroup(
             int sessionTimeoutMs,
             int heartbeatIntervalMs,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The target assignment: which member is to have which tasks.
+/// Computes the target assignment of a streams group.
 ///
 /// Source: Kafka 4.3.1 streams.TargetAssignmentBuilder.
 final class TargetTasks {
@@ -15,22 +15,22 @@ final class TargetTasks {
 
     private TargetTasks() {}
 
-    /// By which tasks are assigned, as the group's records have it.
+    /// Returns the assignment configs in the form that the group's records store.
     static Map<String, String> configs(StreamsSettings.OfGroup settings) {
         return Map.of(STANDBY_REPLICAS, Integer.toString(settings.standbyReplicas()));
     }
 
-    /// Whether there may be a new one: the last one was not a moment ago.
+    /// Returns whether the assignment interval has elapsed since the last target assignment.
     static boolean isTime(StreamsGroup group, int intervalMs, long nowMs) {
         return HeartbeatTimes.mayAssign(group.epochs().assignedAtMs(), intervalMs, nowMs);
     }
 
-    /// Assigns all tasks anew; nobody has any while topics are missing.
+    /// Computes a new assignment of all tasks. No tasks are assigned while topics are missing.
     ///
-    /// @param updated a member that is not in the group yet as it is now; null for none
-    /// @param epoch of the group, that the assignment is for
-    /// @param configs as [#configs]
-    /// @param records gets what changes
+    /// @param updated a new or changed member whose state is not in the group yet, or null for none
+    /// @param epoch the group epoch that the assignment is for
+    /// @param configs see [#configs]
+    /// @param records receives the records of the changes
     /// @return the tasks of each member
     static Map<String, Tasks> assign(
             StreamsGroup group,

@@ -2,7 +2,7 @@ package dev.odradek.groups.streams;
 
 import java.util.Comparator;
 
-/// A part of the work of a topology: one partition of the topics that a subtopology reads.
+/// Identifies a task: one partition of the input topics of a subtopology.
 record TaskId(String subtopologyId, int partition) implements Comparable<TaskId> {
     private static final Comparator<TaskId> ORDER =
             Comparator.comparing(TaskId::subtopologyId).thenComparingInt(TaskId::partition);

@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Which Streams clients have which tasks, be it to work on them or to give them up. The threads of
-/// one client share a folder for state, so that a task is there once at most.
+/// Tracks which Streams clients own each task, whether assigned or pending revocation. The threads
+/// of one client share a state directory, so a client may own a task at most once.
 final class TaskOwners {
     private final UndoMap<TaskId, String> active;
     private final UndoMap<TaskId, Set<String>> standby;
@@ -19,7 +19,7 @@ final class TaskOwners {
         warmup = new UndoMap<>(undo);
     }
 
-    /// A member is another than before, has come or has gone.
+    /// Updates the owners when a member joins, leaves or changes.
     void changed(@Nullable StreamsMember before, @Nullable StreamsMember now) {
         if (before != null) {
             release(before.current().assigned(), before.processId());
@@ -68,17 +68,17 @@ final class TaskOwners {
         return known == null ? Set.of() : known;
     }
 
-    /// Whether anybody works on the task.
+    /// Returns whether any client owns the task as an active task.
     boolean isActive(TaskId task) {
         return active.contains(task);
     }
 
-    /// Whether a Streams client has the task in whatever role.
+    /// Returns whether a Streams client owns the task in any role.
     boolean has(String processId, TaskId task) {
         return processId.equals(active.get(task)) || hasCopy(processId, task);
     }
 
-    /// Whether a Streams client has a copy of the task's state without working on it.
+    /// Returns whether a Streams client owns the task as a standby or warm-up task.
     boolean hasCopy(String processId, TaskId task) {
         return of(standby, task).contains(processId) || of(warmup, task).contains(processId);
     }

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One step of a member towards the target assignment. It gives up what it is not to have before it
-/// comes to the new epoch, and gets no task that another member still works on, or that its own
-/// Streams client still has in another role.
+/// Computes one step of a member toward the target assignment. The member must revoke the tasks
+/// that it loses before it moves to the new epoch. It never receives a task that another member
+/// still runs, or that its own Streams client still owns in another role.
 ///
 /// Source: KIP-1071; Kafka 4.3.1 streams.CurrentAssignmentBuilder.
 final class TaskReconciliation {
@@ -19,7 +19,7 @@ final class TaskReconciliation {
     private final @Nullable Tasks owned;
     private boolean isComplete = true;
 
-    /// @param owned what the member says that it has; null when it says nothing
+    /// @param owned the tasks that the member reports as owned, or null if not reported
     TaskReconciliation(
             TaskOwners owners,
             StreamsMember member,
@@ -46,7 +46,7 @@ final class TaskReconciliation {
         };
     }
 
-    /// @param epoch that the member keeps while it has tasks to give up
+    /// @param epoch the epoch that the member keeps while it has tasks to revoke
     private CurrentTasks advanceFrom(int epoch) {
         AssignedTasks had = member.current().assigned();
         var keptActive = new HashMap<>(had.active());
@@ -79,7 +79,7 @@ final class TaskReconciliation {
         return new CurrentTasks(epoch, member.epoch(), state, assigned, revoking);
     }
 
-    /// Adds the tasks of the target that nothing speaks against.
+    /// Adds the target tasks that have no conflicting owner.
     private AssignedTasks withNew(AssignedTasks kept) {
         String processId = member.processId();
         var active = new HashMap<>(kept.active());

@@ -4,11 +4,11 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Tasks of one member.
+/// The tasks of one member, by role.
 ///
-/// @param active that it works on
-/// @param standby whose state it keeps a copy of
-/// @param warmup whose state it copies, to work on them soon
+/// @param active the tasks that the member runs
+/// @param standby the tasks whose state the member replicates
+/// @param warmup the tasks whose state the member restores in order to run them soon
 record Tasks(Set<TaskId> active, Set<TaskId> standby, Set<TaskId> warmup) {
     static final Tasks NONE = new Tasks(Set.of(), Set.of(), Set.of());
 
@@ -26,14 +26,14 @@ record Tasks(Set<TaskId> active, Set<TaskId> standby, Set<TaskId> warmup) {
         return active.isEmpty() && standby.isEmpty() && warmup.isEmpty();
     }
 
-    /// Whether a task is in both, in the same role.
+    /// Returns whether any task is also in `other`, in the same role.
     boolean hasAnyOf(AssignedTasks other) {
         return !Collections.disjoint(active, other.active().keySet())
                 || !Collections.disjoint(standby, other.standby())
                 || !Collections.disjoint(warmup, other.warmup());
     }
 
-    /// Whether all tasks are in the other one, too, in the same role.
+    /// Returns whether all tasks are also in `other`, in the same role.
     boolean areWithin(AssignedTasks other) {
         return other.active().keySet().containsAll(active)
                 && other.standby().containsAll(standby)

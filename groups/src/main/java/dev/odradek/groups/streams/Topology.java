@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What an application reads, writes and keeps, as its first member described it.
+/// The topology of an application, as sent by its first member.
 ///
-/// @param subtopologies by id; not to be changed. In a hash table of Kafka's size: where partition
-///   counts depend on each other, they depend on its order as well
-/// @param readers the subtopology that reads a topic, by the topic's name
+/// @param subtopologies the subtopologies by ID; must not be modified. The hash table has the same
+///   capacity as Kafka's, because interdependent partition counts depend on its iteration order
+/// @param readers the ID of the subtopology that reads each topic, by topic name
 record Topology(int epoch, Map<String, Subtopology> subtopologies, Map<String, String> readers) {
     static Topology of(StreamsGroupTopologyValue value) {
         var subtopologies = new HashMap<String, Subtopology>();
@@ -28,14 +28,14 @@ record Topology(int epoch, Map<String, Subtopology> subtopologies, Map<String, S
                 Collections.unmodifiableMap(readers));
     }
 
-    /// All topics that a subtopology reads.
+    /// Returns all topics that a subtopology reads.
     static List<String> sources(Subtopology subtopology) {
         var sources = new ArrayList<>(subtopology.sourceTopics());
         subtopology.repartitionSourceTopics().forEach(topic -> sources.add(topic.name()));
         return sources;
     }
 
-    /// All topics that must exist before there are tasks.
+    /// Returns all topics that must exist before tasks can be assigned.
     Set<String> requiredTopics() {
         var required = new HashSet<>(readers.keySet());
         for (Subtopology subtopology : subtopologies.values()) {

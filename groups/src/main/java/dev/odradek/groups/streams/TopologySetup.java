@@ -20,16 +20,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out how many partitions the internal topics of a topology need, whether topics that are
-/// read together fit to each other, and which internal topics are missing.
+/// Resolves a topology against the existing topics: computes the partition counts of its internal
+/// topics, checks co-partitioning, and finds the missing internal topics.
 ///
 /// ```
 /// source topics -> repartition topics -> copartition groups -> changelog topics -> tasks
 /// ```
 ///
-/// Brokers of Apache Kafka may have made the topics, so every count is the one that they come to.
-/// Source: Kafka 4.3.1 InternalTopicManager, RepartitionTopics, CopartitionedTopicsEnforcer,
-/// ChangelogTopics.
+/// Apache Kafka brokers may have created the topics, so every count must match the one that they
+/// compute. Source: Kafka 4.3.1 InternalTopicManager, RepartitionTopics,
+/// CopartitionedTopicsEnforcer, ChangelogTopics.
 final class TopologySetup {
     private static final int NAMED_MAX = 3;
     private static final short BY_BROKER = -1;
@@ -37,10 +37,10 @@ final class TopologySetup {
     private final Topology topology;
     private final TopicsView topics;
 
-    /// Partitions of internal topics, as far as they are decided.
+    /// The partition counts of internal topics that have been determined so far.
     private final Map<String, Integer> decided = new HashMap<>();
 
-    /// Repartition topics whose number of partitions the application has set, and the others.
+    /// The repartition topics with and without a partition count set by the application.
     private final Set<String> fixed = new HashSet<>();
 
     private final Set<String> flexible = new HashSet<>();
@@ -104,7 +104,7 @@ final class TopologySetup {
                                 "Internal topics are missing: " + some(missing.keySet())));
     }
 
-    // One step each; null when nothing is in the way.
+    // Steps, each of which returns null on success
 
     private @Nullable Problem findSources() {
         var missing = new TreeSet<String>();
@@ -126,8 +126,8 @@ final class TopologySetup {
                         "Source topics " + some(missing) + " are missing.");
     }
 
-    /// A topic between two subtopologies has as many partitions as the application wants, or as the
-    /// subtopology that writes it reads.
+    /// A repartition topic has the partition count that the application set, or else that of the
+    /// largest input of the subtopology that writes it.
     private @Nullable Problem countRepartitions() {
         for (Subtopology subtopology : topology.subtopologies().values()) {
             for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
@@ -166,7 +166,8 @@ final class TopologySetup {
                                 + " a repartition source topic is never used as a sink topic.");
     }
 
-    /// The most partitions of what a subtopology reads, as far as they are known; 0 when none are.
+    /// Returns the largest known partition count of a subtopology's input topics, or 0 if none is
+    /// known.
     private int partitionsSoFar(Subtopology subtopology) {
         int most = 0;
         for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
@@ -195,7 +196,7 @@ final class TopologySetup {
         return problem;
     }
 
-    /// @return null when a number stands for no topic
+    /// @return the topic names, or null if an index is out of range
     private static @Nullable Set<String> names(Subtopology subtopology, CopartitionGroup group) {
         List<String> sources = subtopology.sourceTopics();
         List<TopicInfo> repartitions = subtopology.repartitionSourceTopics();
@@ -215,7 +216,7 @@ final class TopologySetup {
         return names;
     }
 
-    /// Topics whose records are joined have the same number of partitions.
+    /// Enforces that co-partitioned topics have the same number of partitions.
     private @Nullable Problem copartition(Set<String> names) {
         if (names.isEmpty()) {
             return null;
@@ -226,7 +227,7 @@ final class TopologySetup {
             boolean isInternal = fixed.contains(name) || flexible.contains(name);
             (isInternal ? internal : external).put(name, partitions(name));
         }
-        // Should only internal ones be joined, all that the application has set must be equal.
+        // If the group has only internal topics, all counts that the application set must be equal.
         var deciding = new HashMap<String, Integer>(external);
         if (external.isEmpty()) {
             fixed.forEach(name -> deciding.put(name, partitions(name)));
@@ -264,15 +265,15 @@ final class TopologySetup {
         decided.putAll(counts);
     }
 
-    // Topics.
+    // Topics
 
-    /// 0 when the topic does not exist.
+    /// Returns the topic's partition count, or 0 if the topic does not exist.
     private int existing(String name) {
         Uuid id = topics.idOf(name);
         return id.isZero() ? 0 : topics.partitionCount(id);
     }
 
-    /// What a topic has, or is to have.
+    /// Returns the partition count of an existing topic, or the count determined for a missing one.
     private int partitions(String name) {
         int existing = existing(name);
         return existing > 0 ? existing : decided.getOrDefault(name, 0);
@@ -311,7 +312,7 @@ final class TopologySetup {
         return creatable;
     }
 
-    // Words.
+    // Error details
 
     private static Problem invalid(String detail) {
         return new Problem(null, detail);

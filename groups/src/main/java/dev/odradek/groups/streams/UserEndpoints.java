@@ -11,14 +11,14 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 
-/// Which member can be asked for the state that comes from which partitions.
+/// Maps each member's interactive query endpoint to the partitions whose state it hosts.
 ///
 /// Source: Kafka 4.3.2 EndpointToPartitionsManager.
 final class UserEndpoints {
     private UserEndpoints() {}
 
-    /// @param updated a member that is not in the group yet as it is now
-    /// @return one for each member that has an endpoint
+    /// @param updated a new or changed member whose state is not in the group yet
+    /// @return one entry per member that has an endpoint
     static List<EndpointToPartitions> of(
             StreamsGroup group, StreamsMember updated, Topology topology, TopicsView topics) {
         var members = new ArrayList<>(group.members());

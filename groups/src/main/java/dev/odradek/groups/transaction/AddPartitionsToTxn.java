@@ -19,16 +19,17 @@ import dev.odradek.wire.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTran
 import dev.odradek.wire.message.AddPartitionsToTxnResponse;
 import java.util.List;
 
-/// AddPartitionsToTxn and AddOffsetsToTxn: partitions become part of a transaction, or are looked
-/// up in it. Clients ask about their own transaction (up to version 3), brokers on behalf of
-/// producers that write, about one transaction at a time when it comes here.
+/// Handles AddPartitionsToTxn and AddOffsetsToTxn, which add partitions to a transaction or verify
+/// that they are in it. Up to version 3, clients send the request for their own transaction. Later
+/// versions come from brokers on behalf of producers, and reach this class one transaction at a
+/// time.
 ///
 /// Source: Kafka 4.3.1 TransactionCoordinator.handleAddPartitionsToTransaction and
 /// handleVerifyPartitionsInTransaction.
 @OwnedBy("coordinator queue")
 public final class AddPartitionsToTxn {
-    /// Of another broker's questions, which share an answer: one slow end would hold up the first
-    /// writes of all other transactions.
+    /// The wait time for requests from other brokers. Their transactions share one response, so a
+    /// single slow completion would delay the first writes of all the others.
     private static final long NO_WAIT = 0;
 
     private final TransactionCluster cluster;
@@ -37,9 +38,9 @@ public final class AddPartitionsToTxn {
     private final ForcedAborts aborts;
     private final int brokerWaitMs;
 
-    /// A producer, and what it adds.
+    /// A producer and the partitions that it adds.
     ///
-    /// @param waitMs for the end of its last transaction
+    /// @param waitMs how long to wait for the producer's previous transaction to complete
     private record Addition(
             String transactionalId,
             long producerId,
@@ -122,7 +123,8 @@ public final class AddPartitionsToTxn {
         } else if (known.state().isEnding() && asked.waitMs() == NO_WAIT) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (known.state().isEnding()) {
-            // Before the producer is looked at: it may go on under an id that counts after the end.
+            // Wait before validating the producer, whose new producer ID may only become valid on
+            // completion.
             awaiters.await(
                     asked.transactionalId(),
                     future,

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Requests that came while the transaction before was still ending. They wait for that here: a
-/// client that is told CONCURRENT_TRANSACTIONS stays away for longer than most ends take.
+/// Holds requests that arrive while the previous transaction is still completing. Waiting here is
+/// faster than returning CONCURRENT_TRANSACTIONS, because the client's retry backoff is longer than
+/// most completions take.
 @OwnedBy("coordinator queue")
 final class EndAwaiters {
-    /// How long a client waits. Longer than nearly all ends take, and shorter than it would give
-    /// up.
+    /// How long a client's request waits: longer than nearly all completions, and shorter than the
+    /// client's request timeout.
     static final long CLIENT_WAIT_MS = 1_000;
 
     static final class Awaiter {
@@ -30,7 +31,7 @@ final class EndAwaiters {
         }
     }
 
-    /// The patience of one of them is over.
+    /// The timeout of one waiting request.
     record WaitTimeout(String transactionalId, Awaiter awaiter) implements TimerKey {}
 
     private final Reentry reentry;
@@ -40,8 +41,9 @@ final class EndAwaiters {
         this.reentry = reentry;
     }
 
-    /// @param again decides on the request anew
-    /// @param waitMs after which the client is sent away as by Kafka
+    /// @param again processes the request again
+    /// @param waitMs the time after which the request fails with CONCURRENT_TRANSACTIONS, as it
+    ///   would in Kafka
     void await(
             String transactionalId,
             ResponseFuture<?> future,
@@ -53,15 +55,15 @@ final class EndAwaiters {
         result.schedule(new WaitTimeout(transactionalId, awaiter), waitMs);
     }
 
-    /// The transaction has ended. Each request is a decision of its own, before the records of this
-    /// one are written: so they share a batch.
+    /// Called when the transaction has completed. Each waiting request runs as a separate operation
+    /// before the current records are written, so they share a batch.
     void onEnded(String transactionalId, CoordinatorResult result) {
         for (Awaiter awaiter : removeAll(transactionalId, result)) {
             reentry.decide(awaiter.future, awaiter.again);
         }
     }
 
-    /// It could not be ended.
+    /// Called when the transaction could not be completed.
     void onFailed(String transactionalId, ErrorCode error, CoordinatorResult result) {
         for (Awaiter awaiter : removeAll(transactionalId, result)) {
             result.fail(awaiter.future, error);

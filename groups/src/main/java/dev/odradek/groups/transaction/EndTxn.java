@@ -12,7 +12,7 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.EndTxnResponse;
 
-/// EndTxn: the producer commits or aborts its transaction.
+/// Handles EndTxn, with which a producer commits or aborts its transaction.
 ///
 /// Source: Kafka 4.3.1 TransactionCoordinator.endTransaction.
 @OwnedBy("coordinator queue")
@@ -74,10 +74,11 @@ final class EndTxn {
         }
     }
 
-    /// A retry is known by the epoch before, so an abort in the present one is another: the
-    /// producer does not know whether any partition was added.
+    /// Ends the transaction and bumps the producer epoch. A retry is recognized by its previous
+    /// epoch, so an abort with the current epoch is a new abort even if no transaction is open: the
+    /// producer cannot know whether any partition was added.
     ///
-    /// @param freshProducerId -1 as long as none was needed
+    /// @param freshProducerId a newly allocated producer ID, or -1 if none has been needed
     private void endWithNewEpoch(
             EndTxnRequest request,
             TransactionMetadata known,
@@ -104,8 +105,8 @@ final class EndTxn {
         } else if (isRetry && hasEndedSo(known, request)) {
             result.complete(future, producer(known));
         } else if (isRetry && request.committed()) {
-            // The coordinator aborted it, as after its timeout. Clients recover from being fenced,
-            // but not from an invalid state (KAFKA-20785).
+            // The coordinator aborted the transaction, for example after a timeout. Clients recover
+            // from being fenced, but not from an invalid state (KAFKA-20785).
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (isRetry || (request.committed() && known.state() != TransactionState.ONGOING)) {
             result.fail(future, ErrorCode.INVALID_TXN_STATE);
@@ -149,7 +150,7 @@ final class EndTxn {
                         : TransactionState.COMPLETE_ABORT);
     }
 
-    /// What the producer goes on with.
+    /// Builds the response with the producer ID and epoch for the next transaction.
     private static EndTxnResponse producer(TransactionMetadata metadata) {
         return new EndTxnResponse()
                 .producerId(metadata.producerId())

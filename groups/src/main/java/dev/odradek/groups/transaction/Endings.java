@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Sees prepared transactions to their end: has their markers written, again and again where that
-/// fails, and then completes them.
+/// Completes prepared transactions: writes their markers, retrying until all succeed, and then
+/// records the completion.
 @OwnedBy("coordinator queue")
 final class Endings {
     private static final long RETRY_FIRST_MS = 10;
     private static final long RETRY_LAST_MS = 1_000;
 
-    /// One transaction on its way.
+    /// A prepared transaction whose markers are being written.
     private static final class Ending {
         private final TransactionMetadata prepared;
         private final Set<TopicPartition> unmarked;
@@ -36,7 +36,7 @@ final class Endings {
         }
     }
 
-    /// Time to go on with what failed.
+    /// The timer that retries failed markers or a failed completion record.
     record EndingRetry(String transactionalId) implements TimerKey {}
 
     private final ShardContext shard;
@@ -56,7 +56,8 @@ final class Endings {
         this.awaiters = awaiters;
     }
 
-    /// Writes down how the transaction ends, and goes on once no failover can change that.
+    /// Writes the prepare record, and starts writing markers once it is committed and no failover
+    /// can change the outcome.
     void prepare(String transactionalId, TransactionMetadata prepared, CoordinatorResult result) {
         transactions.put(transactionalId, prepared, result);
         result.whenCommitted((error, next) -> {
@@ -68,11 +69,11 @@ final class Endings {
         });
     }
 
-    /// The decision is committed.
+    /// Starts writing the markers of a transaction whose prepare record is committed.
     void begin(String transactionalId, TransactionMetadata prepared) {
         var ending = new Ending(prepared);
         endings.put(transactionalId, ending);
-        // As a decision of its own: whoever asked for the end is answered first.
+        // Use a separate operation so that the response to EndTxn is sent first.
         shard.reentry()
                 .decide(
                         ResponseFuture.NOBODY,
@@ -133,8 +134,9 @@ final class Endings {
         }
     }
 
-    /// Whether a partition needs no other marker. One with a later epoch of the producer has had
-    /// its marker, or was given up by all; Kafka leaves such a transaction prepared for ever.
+    /// Returns whether a partition needs no further marker. A partition with a later producer epoch
+    /// has already received its marker, or the transaction was abandoned there; Kafka leaves such a
+    /// transaction prepared forever.
     private static boolean isSettled(ErrorCode error) {
         return switch (error) {
             case NONE,
@@ -152,7 +154,7 @@ final class Endings {
         }
         Invariant.check(
                 ending.prepared.equals(transactions.get(transactionalId)),
-                "the transaction of %s went on before its end",
+                "the state of transactional ID %s changed before its transaction completed",
                 transactionalId);
         transactions.put(transactionalId, ending.prepared.completed(result.nowMs()), result);
         result.cancel(new ForcedAborts.TransactionTimeout(transactionalId));

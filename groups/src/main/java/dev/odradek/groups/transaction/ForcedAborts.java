@@ -10,13 +10,12 @@ import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.wire.ErrorCode;
 
-/// Aborts that the producer did not ask for: of transactions that take too long, and of those whose
-/// producer is replaced. They fence it.
+/// Aborts transactions that time out or whose producer is replaced, and fences the producer.
 @OwnedBy("coordinator queue")
 final class ForcedAborts {
     private static final long RETRY_MS = 1_000;
 
-    /// An open transaction has taken too long. Runs until the transaction is completed.
+    /// The timeout of an open transaction. The timer stays active until the transaction completes.
     record TransactionTimeout(String transactionalId) implements TimerKey {}
 
     private final Reentry reentry;
@@ -25,7 +24,7 @@ final class ForcedAborts {
     private final Endings endings;
     private final int checkMs;
 
-    /// @param checkMs timeouts are rounded up to a multiple of this
+    /// @param checkMs timeouts are rounded up to a multiple of this interval
     ForcedAborts(
             Reentry reentry,
             TransactionCluster cluster,
@@ -39,9 +38,9 @@ final class ForcedAborts {
         this.checkMs = checkMs;
     }
 
-    /// Has the transaction aborted when it takes longer than its producer said. A clock that is set
-    /// back does not prolong it: timers do not follow the wall clock, which counts after a failover
-    /// only.
+    /// Schedules the abort of a transaction that exceeds the producer's timeout. Setting the clock
+    /// back does not extend the timeout: timers are monotonic, and the wall clock matters only
+    /// after a failover.
     void watch(String transactionalId, TransactionMetadata open, CoordinatorResult result) {
         // A producer in a two-phase commit has no timeout.
         if (open.timeoutMs() != Integer.MAX_VALUE) {
@@ -58,7 +57,8 @@ final class ForcedAborts {
         }
         boolean isOpen = known.state() == TransactionState.ONGOING;
         if (isOpen || known.state().isEnding()) {
-            // Its end may not get into the log.
+            // Check again later, because the records that end the transaction may fail to be
+            // written.
             result.schedule(timeout, RETRY_MS);
         }
         if (isOpen) {

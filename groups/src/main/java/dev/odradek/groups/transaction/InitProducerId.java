@@ -12,8 +12,9 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 
-/// InitProducerId: a producer takes over a transactional id and fences whoever had it. One that
-/// says who it was goes on after an error, and is fenced itself if it was replaced (KIP-360).
+/// Handles InitProducerId, with which a producer takes over a transactional ID and fences the
+/// previous owner. A producer that sends its current ID and epoch is recovering from an error, and
+/// is itself fenced if it has been replaced (KIP-360).
 ///
 /// Source: Kafka 4.3.1 TransactionCoordinator.handleInitProducerId.
 @OwnedBy("coordinator queue")
@@ -44,7 +45,7 @@ final class InitProducerId {
         init(request, NO_PRODUCER_ID, future, result);
     }
 
-    /// @param freshProducerId -1 as long as none was needed
+    /// @param freshProducerId a newly allocated producer ID, or -1 if none has been needed
     private void init(
             InitProducerIdRequest request,
             long freshProducerId,
@@ -146,8 +147,9 @@ final class InitProducerId {
                 result);
     }
 
-    /// Whether the producer says who it was, and another one has the transactional id by now. Kafka
-    /// looks at the epoch only after it has aborted the other one's transaction.
+    /// Returns whether the request carries a producer ID and epoch but another producer now owns
+    /// the transactional ID. Kafka checks the epoch only after it has aborted the other producer's
+    /// transaction.
     private static boolean isReplaced(InitProducerIdRequest request, TransactionMetadata known) {
         if (!isKnownProducer(request)) {
             return false;
@@ -158,8 +160,8 @@ final class InitProducerId {
         return !isSame && !isRetry(request, known);
     }
 
-    /// Whether it has its new epoch already, and did not hear of it. Nobody else can have come in
-    /// between: that would have cleared the last epoch.
+    /// Returns whether the producer's epoch was already bumped and it missed the response. No other
+    /// producer can have initialized in between, because that would have cleared the last epoch.
     private static boolean isRetry(InitProducerIdRequest request, TransactionMetadata known) {
         boolean wasRotated =
                 request.producerId() == known.previousProducerId()
@@ -182,7 +184,7 @@ final class InitProducerId {
     private static String transactionalId(InitProducerIdRequest request) {
         String transactionalId = request.transactionalId();
         if (transactionalId == null) {
-            throw new IllegalArgumentException("a producer without transactions was sent here");
+            throw new IllegalArgumentException("InitProducerId without a transactional ID was routed to the transaction" + " coordinator");
         }
         return transactionalId;
     }

@@ -5,27 +5,27 @@ import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// What the transaction coordinator needs of the cluster. Thread-safe; answers come from any
-/// thread, during the call or later.
+/// The cluster services that the transaction coordinator depends on. Thread-safe; callbacks may run
+/// on any thread, during the call or later.
 public interface TransactionCluster {
-    /// Takes a producer id, or why there is none.
+    /// Receives a producer ID or an error.
     @FunctionalInterface
     interface ProducerIdTaker {
         void onProducerId(long producerId, ErrorCode error);
     }
 
-    /// The finalized level of `transaction.version`.
+    /// Returns the finalized level of `transaction.version`.
     short transactionVersion();
 
-    /// The partition of `__consumer_offsets` that has the group's offsets.
+    /// Returns the partition of `__consumer_offsets` that stores the group's offsets.
     int offsetsPartitionOf(String groupId);
 
-    /// Gives a producer id that nobody has had.
+    /// Allocates a producer ID that has never been used.
     void nextProducerId(ProducerIdTaker taker);
 
-    /// Tries once to write a transaction's end into its partitions.
+    /// Makes one attempt to write a transaction's markers to its partitions.
     ///
-    /// @param onAnswer takes what came of it, each partition once, in one part or several. NONE
-    ///   also stands for a partition that is deleted
+    /// @param onAnswer receives the result of each partition exactly once, in one or more calls. A
+    ///   deleted partition is reported as NONE
     void writeMarkers(TransactionMarkers end, Consumer<Map<TopicPartition, ErrorCode>> onAnswer);
 }

@@ -1,14 +1,15 @@
 package dev.odradek.groups.transaction;
 
-/// What the broker's settings say about transactions.
+/// The broker settings that apply to transactions.
 ///
-/// @param timeoutMsMax the longest timeout that a producer may ask for
-/// @param timeoutCheckMs transactions are aborted at a multiple of this after their start
-/// @param isTwoPhaseCommitEnabled whether a producer may do without a timeout
-/// @param idExpirationMs after which an idle transactional id is forgotten
-/// @param idExpirationCheckMs how often such ids are looked for
-/// @param brokerWaitMs how long a broker that adds a partition waits for the end of the transaction
-///   before
+/// @param timeoutMsMax the maximum transaction timeout that a producer may request
+/// @param timeoutCheckMs a transaction that times out is aborted at a multiple of this interval
+///   after its start
+/// @param isTwoPhaseCommitEnabled whether producers may use two-phase commit, which has no timeout
+/// @param idExpirationMs the time after which an idle transactional ID expires
+/// @param idExpirationCheckMs the interval between checks for expired transactional IDs
+/// @param brokerWaitMs how long a broker that adds a partition waits for the previous transaction
+///   to complete
 public record TransactionCoordinatorSettings(
         int timeoutMsMax,
         int timeoutCheckMs,

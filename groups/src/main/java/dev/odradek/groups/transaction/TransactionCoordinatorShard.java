@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The transactional ids of one partition of `__transaction_state`.
+/// The transactional IDs of one partition of `__transaction_state`.
 @OwnedBy("coordinator queue")
 public final class TransactionCoordinatorShard implements CoordinatorShard {
-    /// Time to forget idle ids.
+    /// The timer of the periodic check for expired transactional IDs.
     private record IdExpiry() implements TimerKey {}
 
     private final TransactionCoordinatorSettings settings;
@@ -55,7 +55,7 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(false, "a transaction of producer %d in the transaction log", producerId);
+        Invariant.check(false, "unexpected transaction marker of producer %d in the transaction state log", producerId);
     }
 
     @Override
@@ -70,7 +70,7 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
                         prepared.put(transactionalId, known);
                     }
                 });
-        // The newest records may still be lost, and with them the decision how a transaction ends.
+        // Wait for the commit: the latest records, including a prepare record, may still be lost.
         result.whenCommitted((_, _) -> prepared.forEach(endings::begin));
         result.schedule(new IdExpiry(), settings.idExpirationCheckMs());
     }
@@ -90,11 +90,11 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
                 forgetIdleIds(result);
                 result.schedule(expiry, settings.idExpirationCheckMs());
             }
-            default -> Invariant.check(false, "no rule for timer %s", key);
+            default -> Invariant.check(false, "no handler for timer %s", key);
         }
     }
 
-    /// Partitions of deleted topics need no markers: that is seen when they are written.
+    /// Does nothing. Partitions of deleted topics are skipped when the markers are written.
     @Override
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {}
 

@@ -3,10 +3,10 @@ package dev.odradek.groups.transaction;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
 
-/// What the markers of a transaction say, and where they belong.
+/// The content of a transaction's markers and the partitions to write them to.
 ///
-/// @param coordinatorEpoch fences coordinators before this one
-/// @param transactionVersion `transaction.version` of the producer
+/// @param coordinatorEpoch fences earlier coordinators
+/// @param transactionVersion the `transaction.version` of the producer
 public record TransactionMarkers(
         long producerId,
         short producerEpoch,

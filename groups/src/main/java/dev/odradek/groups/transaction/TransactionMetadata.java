@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What is known of a transactional id. Never changes once it is given out: each transition makes
-/// another one.
+/// The state of a transactional ID. Immutable once published: each transition creates a new
+/// instance.
 ///
 /// Source: Kafka 4.3.1 TransactionMetadata and TransactionLog.
 final class TransactionMetadata {
     static final long NO_PRODUCER_ID = -1;
     static final short NO_EPOCH = -1;
 
-    /// The highest epoch that a producer is given. One more is left, to fence it.
+    /// The highest epoch given to a producer. The one above it is reserved for fencing.
     static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
-    /// The `transaction.version` from which each transaction has an epoch of its own (KIP-890).
+    /// The `transaction.version` from which the epoch is bumped with every transaction (KIP-890).
     static final short EPOCH_BUMP_SINCE = 2;
 
     private static final int TAGGED_FIELDS_SINCE = 1;
@@ -49,14 +49,14 @@ final class TransactionMetadata {
         this.producerId = producerId;
     }
 
-    /// Of an id that nobody has used yet. It has no epoch until [#initialized].
+    /// Returns the state of a new transactional ID. It has no epoch until [#initialized].
     static TransactionMetadata unused(long producerId) {
         return new TransactionMetadata(producerId);
     }
 
     static TransactionMetadata of(TransactionLogValue value) {
         TransactionState state = TransactionState.of(value.transactionStatus());
-        Invariant.check(state != null, "no transaction state is %d", value.transactionStatus());
+        Invariant.check(state != null, "unknown transaction state %d", value.transactionStatus());
         var read = new TransactionMetadata(value.producerId());
         read.previousProducerId = value.previousProducerId();
         read.nextProducerId = value.nextProducerId();
@@ -78,8 +78,8 @@ final class TransactionMetadata {
         return read;
     }
 
-    /// @param transactionVersion the cluster's `transaction.version`, which says how much is
-    ///   written
+    /// @param transactionVersion the cluster's `transaction.version`, which determines the record
+    ///   version
     CoordinatorRecord toRecord(String transactionalId, short transactionVersion) {
         var value =
                 new TransactionLogValue()
@@ -104,12 +104,12 @@ final class TransactionMetadata {
         return new TransactionLogKey().transactionalId(transactionalId);
     }
 
-    // Transitions.
+    // Transitions
 
-    /// A producer begins or goes on.
+    /// Returns the state after InitProducerId.
     ///
-    /// @param epoch that it gets
-    /// @param lastEpoch that it had, by which it is known if it asks again; -1 for none
+    /// @param epoch the producer's new epoch
+    /// @param lastEpoch the producer's previous epoch, by which a retry is recognized; -1 for none
     TransactionMetadata initialized(short epoch, short lastEpoch, int newTimeoutMs, long nowMs) {
         TransactionMetadata next = next(TransactionState.EMPTY, nowMs);
         next.producerEpoch = epoch;
@@ -120,16 +120,17 @@ final class TransactionMetadata {
         return next;
     }
 
-    /// As [#initialized], under another producer id, since the epochs of this one are used up.
+    /// Like [#initialized], with a new producer ID because the epochs of the current one are
+    /// exhausted.
     TransactionMetadata rotated(long newProducerId, short lastEpoch, int newTimeoutMs, long nowMs) {
         TransactionMetadata next = initialized((short) 0, lastEpoch, newTimeoutMs, nowMs);
         next.producerId = newProducerId;
         return next;
     }
 
-    /// The transaction, a new one unless one is open, has these partitions, too.
+    /// Returns the state with these partitions added, starting a transaction if none is open.
     ///
-    /// @param version `transaction.version` that the client knows
+    /// @param version the `transaction.version` that the client supports
     TransactionMetadata withPartitions(
             Collection<TopicPartition> added, short version, long nowMs) {
         TransactionMetadata next = next(TransactionState.ONGOING, nowMs);
@@ -143,10 +144,10 @@ final class TransactionMetadata {
         return next;
     }
 
-    /// It is decided how the transaction ends.
+    /// Returns the PrepareCommit or PrepareAbort state.
     ///
-    /// @param version as for [#withPartitions]; from 2 on the producer goes on with another epoch
-    /// @param newProducerId that it goes on with instead when this was the last epoch; else -1
+    /// @param version see [#withPartitions]; from version 2 on, the producer epoch is bumped
+    /// @param newProducerId the next producer ID if the epochs are exhausted, otherwise -1
     TransactionMetadata prepared(boolean committed, short version, long newProducerId, long nowMs) {
         TransactionMetadata next =
                 next(
@@ -166,8 +167,8 @@ final class TransactionMetadata {
         return next;
     }
 
-    /// As [#prepared] for an abort that the producer did not ask for, in a cluster where it would
-    /// keep its epoch: it is fenced.
+    /// Like [#prepared], for a coordinator-initiated abort at a `transaction.version` without
+    /// per-transaction epoch bumps. Bumps the epoch to fence the producer.
     TransactionMetadata fenced(long nowMs) {
         TransactionMetadata next = prepared(false, (short) 0, NO_PRODUCER_ID, nowMs);
         next.producerEpoch = epochAbove();
@@ -175,7 +176,7 @@ final class TransactionMetadata {
         return next;
     }
 
-    /// All partitions have their markers.
+    /// Returns the state after all markers have been written.
     TransactionMetadata completed(long nowMs) {
         TransactionMetadata next =
                 next(
@@ -207,23 +208,23 @@ final class TransactionMetadata {
         return next;
     }
 
-    /// An epoch never goes back, so the highest stays.
+    /// Returns the next epoch. It saturates at the maximum, because an epoch must never decrease.
     private short epochAbove() {
         return producerEpoch == Short.MAX_VALUE ? producerEpoch : (short) (producerEpoch + 1);
     }
 
-    // What it says.
+    // Accessors
 
     long producerId() {
         return producerId;
     }
 
-    /// That of the state before this one.
+    /// Returns the producer ID of the previous state.
     long previousProducerId() {
         return previousProducerId;
     }
 
-    /// The error for a request whose producer id is not [#producerId]. The id that was just
+    /// Returns the error for a request whose producer ID is not [#producerId]. An ID that was just
     /// replaced because its epochs were exhausted is fenced, like any earlier epoch.
     ErrorCode errorForOtherId(long otherId) {
         return otherId != NO_PRODUCER_ID && otherId == previousProducerId
@@ -235,8 +236,7 @@ final class TransactionMetadata {
         return producerEpoch;
     }
 
-    /// The epoch that the producer had before this one, if it was the same producer; else -1. Not
-    /// in the log.
+    /// Returns the previous epoch if it belonged to the same producer, otherwise -1. Not persisted.
     short lastProducerEpoch() {
         return lastProducerEpoch;
     }
@@ -257,7 +257,7 @@ final class TransactionMetadata {
         return partitions;
     }
 
-    /// The same as the log and DescribeTransactions have them.
+    /// Returns the partitions grouped by topic, as in the log and in DescribeTransactions.
     List<PartitionsSchema> partitionsByTopic() {
         Map<String, PartitionsSchema> topics = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
@@ -273,7 +273,7 @@ final class TransactionMetadata {
         return new ArrayList<>(topics.values());
     }
 
-    /// -1 before the first transaction.
+    /// Returns the start time of the latest transaction, or -1 before the first one.
     long startedAtMs() {
         return startedAtMs;
     }
@@ -282,7 +282,7 @@ final class TransactionMetadata {
         return updatedAtMs;
     }
 
-    /// The `transaction.version` that the client knew when it last changed something.
+    /// Returns the `transaction.version` that the client supported at its last change.
     short clientVersion() {
         return clientVersion;
     }

@@ -12,15 +12,15 @@ import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 import java.util.Objects;
 
-/// The table of all that can be asked of a transaction coordinator: where the transactional id is
-/// in the request, and which class decides.
+/// The table of transaction coordinator operations: for each API, how to find the transactional ID
+/// in the request and which class handles it.
 ///
 /// Source of checks and errors: Kafka 4.3.1 TransactionCoordinator and KafkaApis.
 public final class TransactionOperations {
     private TransactionOperations() {}
 
-    /// InitProducerId without a transactional id does not come here. Requests about several ids are
-    /// taken apart by their handlers.
+    /// Builds the table. Request handlers serve InitProducerId without a transactional ID
+    /// themselves, and split requests that name several IDs.
     public static OperationTable<TransactionCoordinatorShard> of(
             TransactionCoordinatorSettings settings) {
         var table = new OperationTable<TransactionCoordinatorShard>();
@@ -94,7 +94,9 @@ public final class TransactionOperations {
                 : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
     }
 
-    /// @param since the first version of the API whose clients know PRODUCER_FENCED
+    /// Maps PRODUCER_FENCED to INVALID_PRODUCER_EPOCH for older clients.
+    ///
+    /// @param since the first API version that supports PRODUCER_FENCED
     private static short fenced(ErrorCode error, int apiVersion, int since) {
         boolean isUnknown = error == ErrorCode.PRODUCER_FENCED && apiVersion < since;
         return (isUnknown ? ErrorCode.INVALID_PRODUCER_EPOCH : error).code();

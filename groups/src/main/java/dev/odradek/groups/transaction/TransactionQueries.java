@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// ListTransactions and DescribeTransactions.
+/// Handles ListTransactions and DescribeTransactions.
 ///
 /// Source: Kafka 4.3.1 TransactionStateManager.listTransactionStates and
 /// TransactionCoordinator.handleDescribeTransactions.
@@ -71,7 +71,7 @@ final class TransactionQueries {
                         || nowMs - known.startedAtMs() > request.durationFilter());
     }
 
-    /// @param request names one transactional id
+    /// @param request a request for a single transactional ID
     DescribeTransactionsResponse describe(DescribeTransactionsRequest request) {
         String transactionalId = request.transactionalIds().getFirst();
         TransactionMetadata known = transactions.get(transactionalId);

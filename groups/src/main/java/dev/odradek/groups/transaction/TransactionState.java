@@ -2,7 +2,7 @@ package dev.odradek.groups.transaction;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a transactional id stands. The order is that of the numbers in the log.
+/// The state of a transactional ID. The ordinals are the state IDs stored in the log.
 ///
 /// Source: Kafka 4.3.1 TransactionState.
 enum TransactionState {
@@ -12,9 +12,9 @@ enum TransactionState {
     PREPARE_ABORT("PrepareAbort"),
     COMPLETE_COMMIT("CompleteCommit"),
     COMPLETE_ABORT("CompleteAbort"),
-    /// Never in the log, and no id is ever seen in it; tools may ask for it.
+    /// Never persisted and never entered. It exists because tools may filter by it.
     DEAD("Dead"),
-    /// As [#DEAD].
+    /// Never persisted and never entered, like [#DEAD].
     PREPARE_EPOCH_FENCE("PrepareEpochFence");
 
     private static final TransactionState[] ALL = values();
@@ -25,12 +25,12 @@ enum TransactionState {
         this.stateName = stateName;
     }
 
-    /// @return null when no state has the number
+    /// @return the state, or null if the ID is unknown
     static @Nullable TransactionState of(byte id) {
         return id < 0 || id >= ALL.length ? null : ALL[id];
     }
 
-    /// @return null when no state has the name
+    /// @return the state, or null if the name is unknown
     static @Nullable TransactionState named(String name) {
         for (TransactionState state : ALL) {
             if (state.stateName.equals(name)) {
@@ -44,12 +44,13 @@ enum TransactionState {
         return (byte) ordinal();
     }
 
-    /// As tools show it.
+    /// Returns the name that tools display.
     String stateName() {
         return stateName;
     }
 
-    /// Whether it is decided how the transaction ends, and partitions may lack their markers.
+    /// Returns whether the transaction is prepared: its outcome is decided, but markers may still
+    /// be missing.
     boolean isEnding() {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }

@@ -10,7 +10,7 @@ import dev.odradek.wire.coordinator.TransactionLogValue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The transactional ids of a shard. What changes is in the log as well, or taken back.
+/// The transactional IDs of a shard. Every change is either written to the log or undone.
 @OwnedBy("coordinator queue")
 final class Transactions {
     private final UndoMap<String, TransactionMetadata> ids;
@@ -35,18 +35,18 @@ final class Transactions {
         return ids.get(transactionalId);
     }
 
-    /// A view; not to be held across a change.
+    /// Returns a live view, which must not be held across a change.
     Map<String, TransactionMetadata> all() {
         return ids.view();
     }
 
-    /// In memory at once, and written with the decision.
+    /// Updates the state immediately and appends its record to the operation's result.
     void put(String transactionalId, TransactionMetadata changed, CoordinatorResult result) {
         ids.put(transactionalId, changed);
         result.appendWithoutReplay(changed.toRecord(transactionalId, cluster.transactionVersion()));
     }
 
-    /// As [#put].
+    /// Removes the ID immediately and appends its tombstone to the operation's result.
     void remove(String transactionalId, CoordinatorResult result) {
         ids.remove(transactionalId);
         result.appendWithoutReplay(

@@ -1,19 +1,19 @@
 /// The transaction coordinator: one [dev.odradek.groups.transaction.TransactionCoordinatorShard]
-/// for each partition of `__transaction_state`, pure, from requests and records to records,
-/// responses and markers. What can be asked of it is in
-/// [dev.odradek.groups.transaction.TransactionOperations].
+/// per partition of `__transaction_state`. A shard is a pure state machine that turns requests and
+/// records into records, responses and markers.
+/// [dev.odradek.groups.transaction.TransactionOperations] lists the supported requests.
 ///
 /// ```
 ///            partition added           EndTxn                 all markers written
 /// Empty --------------------> Ongoing --------> PrepareCommit -------------------> CompleteCommit
 ///                                     --------> PrepareAbort --------------------> CompleteAbort
-///                              EndTxn, time-out or a new producer
+///                              EndTxn, timeout or a new producer
 /// ```
 ///
-/// A transaction that is prepared ends, whatever happens: its markers are tried again until each
-/// partition has one, by the next coordinator if need be.
+/// A prepared transaction always completes: its markers are retried, by the next coordinator if
+/// necessary, until every partition has one.
 ///
-/// Files: records of `__transaction_state`, through its owner.
+/// Files: records of `__transaction_state`, written through the shard's owner.
 ///
 /// Threads: the shard's owner.
 @NullMarked
