@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the coordinators of transactions whether partitions belong to them, or to add them. What
-/// one node is asked in one turn of its channel's loop goes in one request.
+/// Sends requests to transaction coordinators to verify that partitions are in a transaction, or to
+/// add them. All requests for one node in one iteration of its channel's event loop are batched
+/// together.
 ///
 /// Source: Kafka 4.3.1 AddPartitionsToTxnManager; KIP-890.
 @OwnedBy("any thread")
@@ -52,16 +53,16 @@ public final class AddPartitionsToTxnSender {
     /// The transaction coordinator of this node.
     @FunctionalInterface
     public interface LocalCoordinator {
-        /// @param request one transaction, in the form of version 5
-        /// @param onResponse called once, by any thread
+        /// @param request a version 5 request for a single transaction
+        /// @param onResponse called once, on any thread
         void addPartitions(
                 AddPartitionsToTxnRequest request, Consumer<AddPartitionsToTxnResponse> onResponse);
     }
 
-    /// @param brokerId of this node
-    /// @param listener that brokers use among themselves
-    /// @param partitionFor tells which partition of `__transaction_state` has a transactional id
-    /// @param timeoutMs how long another node may take to answer
+    /// @param brokerId the ID of this node
+    /// @param listener the inter-broker listener
+    /// @param partitionFor maps a transactional ID to its partition of `__transaction_state`
+    /// @param timeoutMs the timeout of requests to other nodes
     public AddPartitionsToTxnSender(
             int brokerId,
             String listener,
@@ -79,9 +80,10 @@ public final class AddPartitionsToTxnSender {
         this.local = local;
     }
 
-    /// Asks about partitions that are led here.
+    /// Verifies or adds partitions that this broker leads.
     ///
-    /// @param onAnswer told once, by any thread, which partitions must not be written to, and why
+    /// @param onAnswer called once, on any thread, with the errors of the partitions that must not
+    ///   be written to
     public void ask(
             ClientTransaction transaction,
             List<TopicPartition> partitions,
@@ -103,7 +105,7 @@ public final class AddPartitionsToTxnSender {
         }
     }
 
-    /// @return null when there is none that is alive
+    /// @return the coordinator, or null if it is unknown or fenced
     private @Nullable BrokerRegistration coordinator(String transactionalId) {
         ClusterImage image = cluster.get();
         TopicImage topic = image.topics().topic(InternalTopics.TRANSACTION_STATE);
@@ -139,7 +141,7 @@ public final class AddPartitionsToTxnSender {
     }
 
     /// A coordinator on another node.
-    @OwnedBy("the channel's loop")
+    @OwnedBy("the channel's event loop")
     private final class Remote {
         private final PeerChannel channel;
         private final Map<String, Question> gathered = new LinkedHashMap<>();
@@ -148,7 +150,7 @@ public final class AddPartitionsToTxnSender {
             channel = channels.channel(Purposes.TRANSACTIONS, address);
         }
 
-        /// Any thread.
+        /// May be called on any thread.
         void ask(Question question) {
             if (!channel.loop().offer(() -> gather(question))) {
                 question.refuse(ErrorCode.NETWORK_EXCEPTION);
@@ -158,7 +160,7 @@ public final class AddPartitionsToTxnSender {
         private void gather(Question question) {
             String id = question.transaction().transactionalId();
             if (gathered.containsKey(id)) {
-                // A request has each transactional id once.
+                // A request can contain each transactional ID only once.
                 send();
             }
             boolean first = gathered.isEmpty();
@@ -187,11 +189,11 @@ public final class AddPartitionsToTxnSender {
             switch (outcome) {
                 case PeerOutcome.Answered<AddPartitionsToTxnResponse> answered ->
                         answer(sent, answered.response());
-                // Too old to be asked by brokers: its clients go without verification.
+                // The coordinator does not support broker requests, so skip verification.
                 case PeerOutcome.Unsupported<AddPartitionsToTxnResponse> _ ->
                         sent.forEach(question -> question.onAnswer().accept(Map.of()));
                 case PeerOutcome.Failed<AddPartitionsToTxnResponse> failed -> {
-                    log.debug("No answer about {} transactions: {}", sent.size(), failed.reason());
+                    log.debug("AddPartitionsToTxn request for {} transactions failed: {}", sent.size(), failed.reason());
                     sent.forEach(question -> question.refuse(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
@@ -242,11 +244,11 @@ public final class AddPartitionsToTxnSender {
 
         private ErrorCode toClient(ErrorCode error) {
             return switch (error) {
-                // Who writes expects to hear of its epoch.
+                // Producers expect INVALID_PRODUCER_EPOCH in response to a write.
                 case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
-                // That this broker may not ask is nothing that the client could mend.
+                // The client cannot fix this broker's missing permission.
                 case CLUSTER_AUTHORIZATION_FAILED -> ErrorCode.INVALID_TXN_STATE;
-                // Producers give up on what is unknown; as after a lost answer they try again.
+                // Producers treat an unknown error as fatal, but retry after a network error.
                 case UNKNOWN_SERVER_ERROR -> ErrorCode.NETWORK_EXCEPTION;
                 case TRANSACTION_ABORTABLE ->
                         transaction.support() == TransactionSupport.ADDS_PARTITIONS

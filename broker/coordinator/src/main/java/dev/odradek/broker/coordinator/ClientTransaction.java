@@ -1,9 +1,10 @@
 package dev.odradek.broker.coordinator;
 
-/// A transaction, as the client that writes in it names it.
+/// A transaction as identified by the client that writes in it.
 public record ClientTransaction(
         String transactionalId, long producerId, short producerEpoch, TransactionSupport support) {
-    /// Whether its partitions are added by the brokers that it writes to.
+    /// Returns whether partition leaders add their partitions to the transaction on the client's
+    /// behalf.
     public boolean hasPartitionsAdded() {
         return support == TransactionSupport.HAS_PARTITIONS_ADDED;
     }

@@ -3,15 +3,15 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// What the group APIs ask of the cluster's topics. Thread-safe; each call looks at the newest
+/// The topic lookups that the group APIs need. Thread-safe; each call uses the latest metadata
 /// image.
 public interface ClusterTopics {
-    /// @return null when no topic has the id
+    /// @return the topic name, or null if no topic has the ID
     @Nullable String nameOf(Uuid topicId);
 
-    /// @return [Uuid#ZERO] when there is no such topic
+    /// @return the topic ID, or [Uuid#ZERO] if the topic does not exist
     Uuid idOf(String name);
 
-    /// Whether the topic has a partition with that index.
+    /// Returns whether the topic has a partition with that index.
     boolean hasPartition(String name, int partition);
 }

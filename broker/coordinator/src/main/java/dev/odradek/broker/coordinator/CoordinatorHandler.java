@@ -8,10 +8,10 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import java.util.function.BooleanSupplier;
 
-/// Answers what a coordinator is asked in the very words that its shards understand.
+/// Handles a request by passing it unchanged to a coordinator shard.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class CoordinatorHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     private final Api<Q, R> api;
@@ -22,7 +22,7 @@ public final class CoordinatorHandler<Q extends Message, R extends Message>
         this(api, coordinator, () -> true);
     }
 
-    /// @param isServed whether this cluster has now what the API is about
+    /// @param isServed whether the feature behind the API is currently enabled in the cluster
     public CoordinatorHandler(
             Api<Q, R> api, CoordinatorRuntime<?> coordinator, BooleanSupplier isServed) {
         this.api = api;

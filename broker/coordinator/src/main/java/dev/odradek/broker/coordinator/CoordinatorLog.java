@@ -8,70 +8,73 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A partition of an internal topic that this node leads, as a coordinator needs it. Goes with one
-/// leader epoch: once that is over, appends are rejected.
+/// A coordinator's view of an internal topic partition that this node leads. It is bound to one
+/// leader epoch; after that epoch ends, appends are rejected.
 public interface CoordinatorLog {
-    /// What came of an append.
+    /// The result of an append.
     sealed interface Appended {
-        /// In the leader's log; committed when the high watermark has passed `lastOffset`.
+        /// The batch is in the leader's log. It is committed once the high watermark passes
+        /// `lastOffset`.
         record At(long baseOffset, long lastOffset) implements Appended {}
 
         /// Nothing was written.
         record Rejected(ErrorCode error) implements Appended {}
     }
 
-    /// The partition's index in its topic.
+    /// Returns the partition index.
     int partition();
 
     int leaderEpoch();
 
-    /// The log directory that holds it. Shards of different directories share no thread.
+    /// Returns the log directory of the partition. Shards in different directories share no thread.
     Path logDirectory();
 
-    /// Whether that directory is stalled, so that an append or a read would block.
+    /// Returns whether the log directory is stalled, so that an append or read would block.
     boolean isStalled();
 
     long logStartOffset();
 
-    /// The offset of the next record.
+    /// Returns the offset of the next record.
     long logEndOffset();
 
-    /// Below it everything is committed.
+    /// Returns the offset below which all records are committed.
     long highWatermark();
 
-    /// The current size limit of a batch: the topic's `max.message.bytes`, or its `segment.bytes`
-    /// if that is smaller.
+    /// Returns the current batch size limit: the topic's `max.message.bytes`, or its
+    /// `segment.bytes` if that is smaller.
     int batchBytesMax();
 
-    /// The topic's current `compression.type`; null for `producer`.
+    /// Returns the topic's current `compression.type`, or null for `producer`.
     @Nullable Codec codec();
 
-    /// Appends one batch, with the demand for in-sync replicas that acks=all makes. Called by the
-    /// coordinator's queue; must not call back into it.
+    /// Appends one batch, with the same minimum ISR check as acks=all. Called on the coordinator's
+    /// queue, and must not call back into it.
     ///
-    /// @param batch its readable bytes are one record batch of magic 2 without offset and leader
-    ///   epoch, which are filled in; not kept
-    /// @param guard of a verified transaction, for its first batch
-    /// @param transactionVersion of the coordinator's protocol, for markers; else 0
+    /// @param batch one record batch of magic 2 as the readable bytes; its offset and leader epoch
+    ///   are filled in, and the buffer is not retained
+    /// @param guard the verification guard, for the first batch of a verified transaction
+    /// @param transactionVersion the transaction coordinator's `transaction.version` for markers,
+    ///   otherwise 0
     Appended append(ByteBuf batch, VerificationGuard guard, int transactionVersion);
 
-    /// Has `onAdvance` run whenever the high watermark has moved, by whatever thread moves it and
-    /// without a lock held; it does not block. At most one is set, before the first append.
+    /// Runs `onAdvance` whenever the high watermark advances, on the thread that advances it and
+    /// with no lock held. The callback must not block. At most one is registered, before the first
+    /// append.
     void watchHighWatermark(Runnable onAdvance);
 
-    /// Nobody hears of the high watermark any more.
+    /// Removes the high watermark callback.
     void unwatchHighWatermark();
 
-    /// Reads batches from the one that holds `fromOffset` on, as they lie in the log. Blocks;
-    /// called by a worker.
+    /// Reads raw batches, starting with the one that contains `fromOffset`. Blocks; called on a
+    /// worker thread.
     ///
-    /// @param bytesMax how much to read; what is read may end within a batch, but the first batch
-    ///   is read whole even when it is larger
-    /// @param target what is read is written at its writer index; grows as needed
-    /// @return bytes read; 0 at the end of the log
+    /// @param bytesMax the maximum number of bytes to read; the data may end within a batch, but
+    ///   the first batch is read in full even if it is larger
+    /// @param target receives the data at its writer index, and grows as needed
+    /// @return the number of bytes read, or 0 at the end of the log
     int read(long fromOffset, int bytesMax, ByteBuf target) throws IOException;
 
-    /// Deletes the records below `offset`, which is committed, here and at the replicas. Blocks;
-    /// called by a worker.
+    /// Deletes the records below `offset`, which must be committed, on this replica and the
+    /// followers. Blocks; called on a worker thread.
     void deleteBefore(long offset);
 }

@@ -9,7 +9,7 @@ import dev.odradek.base.time.Clock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// What a coordinator measures of itself, with all its shards. Times are in ms.
+/// The measurements of a coordinator across all its shards. Times are in milliseconds.
 ///
 /// Threads: any.
 public final class CoordinatorMeters {
@@ -34,37 +34,37 @@ public final class CoordinatorMeters {
         batches = new Meter("batches", clock);
     }
 
-    /// How busy each queue is; a view that grows with the log directories in use.
+    /// Returns the load of each queue, as a live view that grows with the log directories in use.
     public List<QueueLoad> queues() {
         return queues;
     }
 
-    /// How long requests waited for their shard's queue, and how long it took to decide on them.
+    /// Returns the queue times and processing times of requests.
     public TaskTimes requests() {
         return requests;
     }
 
-    /// How long it took to load shards.
+    /// Returns the load times of shards.
     public Histogram loads() {
         return loads;
     }
 
-    /// How long the first record of a batch waited for others, while more requests were there.
+    /// Returns how long the first record of a batch lingered while more requests were queued.
     public Histogram gatherings() {
         return gatherings;
     }
 
-    /// How long it took to append a batch to the leader's log.
+    /// Returns the time taken to append a batch to the leader's log.
     public Histogram appends() {
         return appends;
     }
 
-    /// How long batches waited for other replicas, as [CommitTimer] measures it.
+    /// Returns how long batches waited for replication, as measured by [CommitTimer].
     public Histogram commits() {
         return commits;
     }
 
-    /// Batches that were appended.
+    /// Returns the rate and count of appended batches.
     public Meter batches() {
         return batches;
     }

@@ -26,7 +26,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// What the coordinators tell.
+/// Registers the metrics of the coordinators.
 public final class CoordinatorMetrics {
     private static final String GROUPS = "kafka.server:type=group-coordinator-metrics";
     private static final String SHARES = "kafka.server:type=share-coordinator-metrics";
@@ -85,7 +85,7 @@ public final class CoordinatorMetrics {
         }
     }
 
-    /// The states that groups of the newer protocols have, with those that have them.
+    /// The states of consumer, share and streams groups, each with the group types that have it.
     private static final Map<String, List<GroupType>> STATES =
             Map.of(
                     "Assigning", List.of(GroupType.CONSUMER, GroupType.STREAMS),
@@ -141,8 +141,9 @@ public final class CoordinatorMetrics {
         return values;
     }
 
-    /// From the request to the commit of what it changed. Kafka calls a request an event, and lets
-    /// it wait in a purgatory until its records are committed.
+    /// Returns the metrics of the path from a request to the commit of its records. In Kafka's
+    /// metric names a request is an event, which waits in a purgatory until its records are
+    /// committed.
     private static Map<String, Supplier<?>> work(CoordinatorMeters meters) {
         Map<String, Supplier<?>> values = new LinkedHashMap<>();
         List<QueueLoad> queues = meters.queues();
@@ -156,7 +157,7 @@ public final class CoordinatorMetrics {
         putSpread(values, "batch-linger-time-ms", meters.gatherings());
         putSpread(values, "batch-flush-time-ms", meters.appends());
         values.put("batch-flush-rate", meters.batches()::perSecondInMinute);
-        // A batch is built in memory of its own, which nobody keeps.
+        // Batch buffers are not cached.
         values.put("batch-buffer-cache-size-bytes", () -> 0L);
         values.put("batch-buffer-cache-discard-count", () -> 0L);
         return values;
@@ -188,10 +189,10 @@ public final class CoordinatorMetrics {
         values.put(name + "-count", () -> (double) meter.count());
     }
 
-    /// How far the share coordinator has deleted its logs. Nobody else deletes their records, so
-    /// that is where they begin.
+    /// Registers the offsets up to which the share coordinator has pruned its logs. Nothing else
+    /// deletes their records, so these are the log start offsets.
     ///
-    /// @param statePartitions how many partitions its topic has
+    /// @param statePartitions the partition count of the share state topic
     public static void addPruning(
             Metrics metrics, Partitions partitions, IntSupplier statePartitions) {
         String topic = InternalTopics.SHARE_GROUP_STATE;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A request on its way through a shard. Passes on the first response and nothing after it: a
-/// decision that failed half way may have answered before.
+/// A request in flight through a shard. Only the first response is delivered, because an operation
+/// that fails partway may already have responded.
 final class CoordinatorRequest<S, Q extends Message, R extends Message>
         implements ResponseFuture<R> {
     private final Operation<S, Q, R> operation;
@@ -30,7 +30,8 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
         this.onResponse = onResponse;
     }
 
-    /// Stays in `requests` until it has a response. Called before it is handed to a shard.
+    /// Adds this request to `requests` until it has a response. Called before the request is handed
+    /// to a shard.
     void trackIn(Set<ResponseFuture<?>> requests) {
         unanswered = requests;
         requests.add(this);

@@ -35,22 +35,23 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A coordinator on this node: a shard for each partition of its internal topic that is led here,
-/// and the way of all requests to them.
+/// Runs a coordinator on this node: hosts one shard per internal topic partition that the node
+/// leads, and routes requests to them.
 ///
-/// Every request is answered once, by any thread, when what it changed is committed; with an error
-/// in the shape of its API when its key is coordinated elsewhere or being loaded.
+/// Every request receives exactly one response, on any thread, once its changes are committed. If
+/// its key is coordinated by another node or its shard is loading, it receives the API's error
+/// response.
 ///
-/// @param <S> its shards
+/// @param <S> the shard type
 @OwnedBy("any thread")
 public final class CoordinatorRuntime<S extends CoordinatorShard> implements AutoCloseable {
-    /// What makes one kind of coordinator.
+    /// The definition of one coordinator type.
     ///
-    /// @param partitionCount of the internal topic, as long as that is not there
-    /// @param name for logs and threads: `group-coordinator`
-    /// @param threads how many queues the shards of one log directory are spread over
-    /// @param operations what can be asked of a shard
-    /// @param newShard makes a shard
+    /// @param partitionCount the partition count to assume until the internal topic exists
+    /// @param name the name in logs and thread names, such as `group-coordinator`
+    /// @param threads the number of queues that the shards of one log directory are spread over
+    /// @param operations the operations that a shard supports
+    /// @param newShard creates a shard
     public record Plan<S extends CoordinatorShard>(
             CoordinatorType type,
             int partitionCount,
@@ -69,7 +70,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     private final Plan<S> plan;
     private final Clock clock;
     private final Tasks tasks;
-    // The threads of each directory, in the order of first use. Guarded by the monitor of threads.
+    // The threads of each log directory, in order of first use. Guarded by the monitor of
+    // `threads`.
     private final List<ShardThreads> threads = new ArrayList<>();
     private final List<Path> directories = new ArrayList<>();
     private final RateLimitedLog news;
@@ -89,34 +91,35 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                 RateLimitedLog.forBursts(
                         LOG,
                         threads.getFirst().queue(0)::schedule,
-                        "members were lost by their groups");
+                        "group members failed and were removed");
     }
 
     public CoordinatorType type() {
         return plan.type();
     }
 
-    /// Of the internal topic.
+    /// Returns the partition count of the internal topic.
     public int partitionCount() {
         return partitionCount.get();
     }
 
-    /// The partition of the internal topic that coordinates `key`: a group id, a transactional id
-    /// or a share partition. Source: Kafka 4.3.1 GroupCoordinatorService.partitionFor.
+    /// Returns the internal topic partition that coordinates `key`, which is a group ID, a
+    /// transactional ID or a share partition. Source: Kafka 4.3.1
+    /// GroupCoordinatorService.partitionFor.
     public int partitionFor(String key) {
         int hash = key.hashCode();
         return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount.get();
     }
 
-    // Requests.
+    // Requests
 
-    /// Has the shard of the request's key decide.
+    /// Submits a request to the shard that owns its key.
     public <Q extends Message, R extends Message> void ask(
             Api<Q, R> api, RequestContext context, Q request, Consumer<R> onResponse) {
         ask(api, new RequestClient(context), request, onResponse, ShardDriver::decide);
     }
 
-    /// As [#ask], for this broker itself.
+    /// Like [#ask], for a request from this broker itself.
     public <Q extends Message, R extends Message> void askHere(
             Api<Q, R> api, int apiVersion, Q request, Consumer<R> onResponse) {
         ask(api, new ThisBroker(apiVersion), request, onResponse, ShardDriver::decide);
@@ -139,7 +142,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// As [#ask], where what the shard writes is a part of a transaction.
+    /// Like [#ask], for a request whose records are written as part of a transaction.
     public <Q extends Message, R extends Message> void askInTransaction(
             Api<Q, R> api,
             RequestContext context,
@@ -178,7 +181,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// How a shard is to decide.
+    /// Submits an operation to a shard, transactionally or not.
     private interface Way<S extends CoordinatorShard> {
         void decide(
                 ShardDriver<S> shard,
@@ -186,9 +189,9 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                 BiConsumer<S, CoordinatorResult> decision);
     }
 
-    /// Ends a transaction in a partition of the internal topic.
+    /// Writes a transaction marker to a partition of the internal topic.
     ///
-    /// @param onEnded told once, by any thread: NONE when the marker is committed
+    /// @param onEnded called once, on any thread, with NONE when the marker is committed
     public void endTransaction(int partition, TransactionEnd end, Consumer<ErrorCode> onEnded) {
         ShardDriver<S> shard = shards.get(partition);
         if (shard == null) {
@@ -210,7 +213,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                 });
     }
 
-    /// Asks the parts of one request, each about its own key; the responses come in their order.
+    /// Submits the parts of one request, each to the shard of its own key. The responses are in
+    /// request order.
     public <Q extends Message, R extends Message> void askEach(
             Api<Q, R> api,
             RequestContext context,
@@ -223,7 +227,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// Asks all shards that are here, for APIs without a key.
+    /// Submits a request to all local shards, for APIs without a key.
     public <Q extends Message, R extends Message> void askAll(
             Api<Q, R> api, RequestContext context, Q request, Consumer<List<R>> onResponses) {
         Operation<S, Q, R> operation = plan.operations().of(api);
@@ -242,8 +246,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// Has all shards that are here tell something of themselves, changing nothing. Those that are
-    /// being loaded tell nothing. Any thread may complete the answer.
+    /// Runs a read-only query on all local shards. Shards that are loading are omitted. The future
+    /// may complete on any thread.
     public <T> CompletableFuture<List<T>> tell(Function<S, T> question) {
         var told = new CompletableFuture<List<T>>();
         List<ShardDriver<S>> all = List.copyOf(shards.values());
@@ -270,7 +274,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return told;
     }
 
-    /// How many shards are in that state: `LOADING`, `ACTIVE` or `FAILED`.
+    /// Returns the number of shards in the state `LOADING`, `ACTIVE` or `FAILED`.
     public int count(ShardState state) {
         return (int) shards.values().stream().filter(each -> each.state() == state).count();
     }
@@ -279,7 +283,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return meters;
     }
 
-    /// Splits keys by the shard that they belong to.
+    /// Groups keys by the shard that owns them.
     public Collection<List<String>> byShard(Collection<String> keys) {
         var byPartition = new HashMap<Integer, List<String>>();
         for (String key : keys) {
@@ -288,18 +292,18 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return byPartition.values();
     }
 
-    // The cluster's metadata.
+    // Cluster metadata changes
 
-    /// The internal topic has that many partitions, whatever the settings say. The first time
-    /// counts: a key stays where it is until the node starts again, as with Kafka.
+    /// Sets the actual partition count of the internal topic, overriding the setting. Only the
+    /// first call has an effect, so as in Kafka a key keeps its partition until the node restarts.
     public void topicHas(int partitions) {
         if (!topicSeen.getAndSet(true)) {
             partitionCount.set(partitions);
         }
     }
 
-    /// This node leads the partition now, in the log's leader epoch: loads its shard. Again for the
-    /// same epoch does nothing.
+    /// Loads the shard of a partition that this node now leads in the log's leader epoch. A
+    /// repeated call for the same epoch does nothing.
     public void lead(CoordinatorLog log) {
         shards.compute(
                 log.partition(),
@@ -314,7 +318,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                 });
     }
 
-    /// This node does not lead the partition any more.
+    /// Unloads the shard of a partition that this node no longer leads.
     public void resign(int partition) {
         shards.computeIfPresent(
                 partition,
@@ -324,14 +328,15 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                 });
     }
 
-    /// As [CoordinatorShard#onTopicsDeleted], for all shards.
+    /// Calls [CoordinatorShard#onTopicsDeleted] on all shards.
     public void onTopicsDeleted(Map<String, Uuid> deleted) {
         for (ShardDriver<S> driver : shards.values()) {
             driver.decideEventually((shard, result) -> shard.onTopicsDeleted(deleted, result));
         }
     }
 
-    /// Sends everyone who waits to look for another coordinator, and ends the threads.
+    /// Fails all pending requests, so that clients rediscover the coordinator, and stops the
+    /// threads.
     @Override
     public void close() {
         List.copyOf(shards.keySet()).forEach(this::resign);
@@ -355,7 +360,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// @param broken how long to wait when it has to be loaded anew
+    /// @param broken the backoff for reloading the shard after a failure
     private ShardDriver<S> load(CoordinatorLog log, ExponentialBackoff broken, long pauseMs) {
         ShardThreads own = threadsOf(log.logDirectory());
         var driver =
@@ -373,7 +378,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         return driver;
     }
 
-    /// Loads the shard anew in the same epoch.
+    /// Reloads the shard in the same leader epoch.
     private void reload(CoordinatorLog log, ExponentialBackoff broken) {
         shards.computeIfPresent(
                 log.partition(),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A kind of coordinator, and the internal topic that it keeps its state in.
+/// A coordinator type and the internal topic that stores its state.
 ///
 /// Source: Kafka 4.3.1 FindCoordinatorRequest.CoordinatorType,
 /// GroupCoordinatorService.groupMetadataTopicConfigs,
@@ -89,7 +89,7 @@ public enum CoordinatorType {
         this.topicConfigs = topicConfigs;
     }
 
-    /// @return null when no coordinator that is served here lives on `topic`
+    /// @return the coordinator type, or null if `topic` is not a coordinator's internal topic
     public static @Nullable CoordinatorType ofTopic(String topic) {
         for (CoordinatorType type : values()) {
             if (type.topic.equals(topic)) {
@@ -99,22 +99,23 @@ public enum CoordinatorType {
         return null;
     }
 
-    /// The key type by which FindCoordinator asks for it.
+    /// Returns the key type in FindCoordinator requests.
     public int id() {
         return id;
     }
 
-    /// The name of its internal topic.
+    /// Returns the name of the internal topic.
     public String topic() {
         return topic;
     }
 
-    /// How many partitions the topic has if it is made by these settings.
+    /// Returns the configured partition count of the internal topic.
     int partitionCount(BrokerConfig config) {
         return config.get(partitions);
     }
 
-    /// The topic as it is made when somebody first looks for such a coordinator.
+    /// Returns the definition of the internal topic, which is created on the first FindCoordinator
+    /// request for this type.
     public CreatableTopic newTopic(BrokerConfig config) {
         return new CreatableTopic()
                 .name(topic)

@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Where partitions end, wherever they are led.
+/// Looks up the end offsets of partitions, on whichever broker leads them.
 @FunctionalInterface
 public interface EndOffsets {
-    /// @param then gets all of them once, by any thread: the offset after the last committed
-    ///   record, or why nobody knows it
+    /// @param then called once, on any thread, with a result for every partition: the offset after
+    ///   the last committed record, or an error
     void find(
             Collection<TopicPartition> partitions, Consumer<Map<TopicPartition, OffsetQuery>> then);
 }

@@ -40,19 +40,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The group coordinator as the broker's settings want it.
+/// Builds the group coordinator from the broker settings.
 public final class GroupCoordinator {
     private static final String KAFKAS = "org.apache.kafka.coordinator.group.assignor.";
 
     private GroupCoordinator() {}
 
-    /// What groups need of the cluster, all of it as it is at the moment.
+    /// The cluster services that groups depend on. Each reflects the current state on every call.
     ///
-    /// @param configOf the settings that hold for a consumer group, by its id
-    /// @param shareConfigOf those of a share group
-    /// @param rights which topics members may describe
-    /// @param streamsConfigOf those of a streams group
-    /// @param internalTopics creates what streams groups need
+    /// @param configOf the effective config of a consumer group, by group ID
+    /// @param shareConfigOf the effective config of a share group, by group ID
+    /// @param rights determines which topics a member may describe
+    /// @param streamsConfigOf the effective config of a streams group, by group ID
+    /// @param internalTopics creates the internal topics of streams groups
     public record Cluster(
             Supplier<TopicsView> topics,
             Function<String, ConsumerGroupConfig> configOf,
@@ -62,10 +62,10 @@ public final class GroupCoordinator {
             Function<String, StreamsGroupConfig> streamsConfigOf,
             InternalTopics internalTopics) {}
 
-    /// @param assignors of consumer groups, the default first
-    /// @param random for the ids of new members
-    /// @param searchers look for the topics of regular expressions; the caller's
-    /// @param meters counts for all groups
+    /// @param assignors the consumer group assignors, the default first
+    /// @param random generates the IDs of new members
+    /// @param searchers the pool that resolves regular expressions; owned by the caller
+    /// @param meters counts the events of all groups
     public static CoordinatorRuntime<GroupCoordinatorShard> open(
             BrokerConfig config,
             Clock clock,
@@ -131,14 +131,14 @@ public final class GroupCoordinator {
                         config.get(OffsetSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS)));
     }
 
-    /// @throws InvalidSettingException when share groups are to have another assignor than there is
+    /// @throws InvalidSettingException if an unsupported share group assignor is configured
     private static ShareSettings shareSettings(BrokerConfig config, Cluster cluster) {
         for (String name : config.get(ShareGroupSettings.GROUP_SHARE_ASSIGNORS)) {
             if (!name.equals(SimpleAssignor.NAME) && !name.equals(KAFKAS + "SimpleAssignor")) {
                 throw InvalidSettingException.of(
                         ShareGroupSettings.GROUP_SHARE_ASSIGNORS.name(),
                         name,
-                        "this node has the assignor simple; classes of your own do not work yet");
+                        "only the simple assignor is supported for share groups; custom classes" + " are not supported yet");
             }
         }
         return new ShareSettings(
@@ -163,16 +163,17 @@ public final class GroupCoordinator {
                 config.standbyReplicas());
     }
 
-    /// Kafka's own ones may be named by their classes, too.
+    /// Returns whether `name` selects the assignor, either by its short name or by the name of
+    /// Kafka's class.
     private static boolean isNamed(Assignor assignor, String name) {
         return name.equals(assignor.name())
                 || name.equals(KAFKAS + assignor.getClass().getSimpleName());
     }
 
-    /// The assignors that members may choose, the default first.
+    /// Returns the assignors that members may choose, the default first.
     ///
-    /// @param own makes one out of a class of the user's, by its name
-    /// @throws InvalidSettingException when there is no such assignor
+    /// @param own instantiates a custom assignor from its class name
+    /// @throws InvalidSettingException if a configured assignor does not exist
     public static List<Assignor> assignors(BrokerConfig config, Function<String, Assignor> own) {
         List<Assignor> known = List.of(new UniformAssignor(), new RangeAssignor());
         List<Assignor> assignors = new ArrayList<>();
@@ -192,8 +193,8 @@ public final class GroupCoordinator {
         return compression == null ? Codec.NONE : Codec.of(compression);
     }
 
-    /// A random UUID (version 4) as text, like the one in the member ids that Kafka gives. Called
-    /// by all coordinator queues.
+    /// Returns a random version 4 UUID as text, as in Kafka's member IDs. Called by all coordinator
+    /// queues.
     private static String memberIdSuffix(RandomGenerator random) {
         long most;
         long least;

@@ -6,7 +6,7 @@ import dev.odradek.groups.directory.GroupEvent;
 import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
-/// Counts what happens to the groups that this broker coordinates.
+/// Counts the events of the groups that this broker coordinates.
 ///
 /// Threads: any.
 public final class GroupMeters implements ObjIntConsumer<GroupEvent> {

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the controller create the internal topics of streams groups, if their members may. Each
-/// topic is asked for once at a time, and not again for a while after a failure, which members are
-/// told of meanwhile.
+/// Sends requests to the controller to create the internal topics of streams groups, if the member
+/// is authorized. At most one request per topic is in flight. After a failure, the topic is not
+/// retried for a while, and members receive the error in the meantime.
 ///
 /// Source: Kafka 4.3.1 KafkaApis.handleStreamsGroupHeartbeat, DefaultAutoTopicCreationManager.
 public final class InternalTopicCreation implements InternalTopics {
@@ -34,7 +34,7 @@ public final class InternalTopicCreation implements InternalTopics {
     private static final int FAILURES_MAX = 1000;
     private static final int NAMED_MAX = 3;
 
-    /// A failure holds for so many heartbeats.
+    /// The number of heartbeat intervals for which a failure is cached.
     private static final int HEARTBEATS = 2;
 
     private record Failure(String reason, long untilMs) {}
@@ -50,10 +50,10 @@ public final class InternalTopicCreation implements InternalTopics {
     private final Set<String> underWay = new HashSet<>();
     private final Map<String, Failure> failures = new LinkedHashMap<>();
 
-    /// @param workers ask for rights, which may take time; the caller's
-    /// @param creatable tells which topics a client may create
-    /// @param controller asks the controller to create topics
-    /// @param timeoutMs for the controller
+    /// @param workers the pool that runs authorization, which may block; owned by the caller
+    /// @param creatable determines which topics a client may create
+    /// @param controller sends CreateTopics requests to the controller
+    /// @param timeoutMs the timeout of those requests
     public InternalTopicCreation(
             WorkerPool workers,
             Clock clock,
@@ -81,7 +81,7 @@ public final class InternalTopicCreation implements InternalTopics {
         }
     }
 
-    /// @return what is in the way
+    /// @return the reason that the topics cannot be created, or an empty string if none is known
     private String create(
             ClientContext member, Collection<CreatableTopic> topics, int heartbeatIntervalMs) {
         try {
@@ -113,7 +113,7 @@ public final class InternalTopicCreation implements InternalTopics {
             isAsked = true;
         } finally {
             if (!isAsked) {
-                // With the next heartbeat it is tried again.
+                // The next heartbeat retries.
                 onCreated(due, new CreateTopicsResponse(), heartbeatIntervalMs);
             }
         }
@@ -143,10 +143,7 @@ public final class InternalTopicCreation implements InternalTopics {
             String message = result.errorMessage();
             String reason = message == null || message.isEmpty() ? error.name() : message;
             LOG.warn(
-                    "Topic {} of a streams group could not be created: {} {}",
-                    result.name(),
-                    error,
-                    message);
+                    "Failed to create internal topic {} of a streams group: {} {}", result.name(), error, message);
             if (failures.size() < FAILURES_MAX) {
                 failures.put(result.name(), new Failure(reason, untilMs));
             }

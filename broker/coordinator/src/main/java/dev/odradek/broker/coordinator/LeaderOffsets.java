@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Asks the leaders of partitions where these end, as a consumer would.
+/// Fetches end offsets from partition leaders with ListOffsets, as a consumer would.
 ///
 /// Source: Kafka 4.3.1 NetworkPartitionMetadataClient.
 @OwnedBy("any thread")
@@ -43,9 +43,9 @@ public final class LeaderOffsets implements EndOffsets {
     private final PeerChannels channels;
     private final int timeoutMs;
 
-    /// @param brokerId of this node
-    /// @param listener that brokers use among themselves
-    /// @param timeoutMs how long another node may take to answer
+    /// @param brokerId the ID of this node
+    /// @param listener the inter-broker listener
+    /// @param timeoutMs the timeout of requests to other nodes
     public LeaderOffsets(
             int brokerId,
             String listener,

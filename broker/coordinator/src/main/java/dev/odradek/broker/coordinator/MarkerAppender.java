@@ -18,8 +18,9 @@ import dev.odradek.wire.record.ControlRecords;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Writes the ends of transactions into partitions that this broker leads. Those of groups are
-/// written by their shards, which learn by them what is committed.
+/// Writes transaction markers to partitions that this broker leads. Markers for
+/// `__consumer_offsets` go through the group coordinator's shards, which need them to apply
+/// transactional offset commits.
 public final class MarkerAppender {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(MarkerAppender.class));
 
@@ -33,10 +34,10 @@ public final class MarkerAppender {
         this.clock = clock;
     }
 
-    /// Starts to write a marker. Called by the owner of `loop`, which does not wait for the disk.
+    /// Starts writing a marker. Called by the owner of `loop`, and does not block on the disk.
     ///
-    /// @param written told once, by any thread: NONE when the marker is committed
-    /// @return abandons the marker, for a caller whose time is up
+    /// @param written called once, on any thread, with NONE when the marker is committed
+    /// @return an action that abandons the marker, for a caller that has timed out
     public Runnable append(
             TaskQueue loop, TransactionEnd end, TopicPartition id, CommitWaiter written) {
         switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
@@ -63,8 +64,9 @@ public final class MarkerAppender {
         }
     }
 
-    /// The coordinator of the transaction expects what a partition's leader says. On any other code
-    /// Apache Kafka's gives up, and the transaction never ends.
+    /// Maps coordinator errors to a partition leader's error, which is what a transaction
+    /// coordinator expects. Apache Kafka's coordinator gives up on any other code, and the
+    /// transaction never completes.
     private static ErrorCode ofPartition(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE,
@@ -84,7 +86,7 @@ public final class MarkerAppender {
         private final StallAwareWaiter written;
         private volatile boolean isAbandoned;
         private int leaderEpoch;
-        // Null after a bug.
+        // Null if the append threw an unexpected exception.
         private @Nullable AppendOutcome outcome;
 
         MarkerWrite(TransactionEnd end, Partition partition, StallAwareWaiter written) {
@@ -93,7 +95,8 @@ public final class MarkerAppender {
             this.written = written;
         }
 
-        /// The coordinator sends it again; this one must not end the producer's next transaction.
+        /// Cancels the write. The coordinator resends the marker, and this copy must not end the
+        /// producer's next transaction.
         void abandon() {
             isAbandoned = true;
             partition.forget(written);
@@ -152,7 +155,7 @@ public final class MarkerAppender {
             }
         }
 
-        /// With an error after which Apache Kafka's coordinator retries, too.
+        /// Fails the write with an error that Apache Kafka's coordinator also retries.
         @Override
         public void reject() {
             written.onDecided(ErrorCode.REQUEST_TIMED_OUT);

@@ -35,17 +35,19 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes the markers of ended transactions to the leaders of their partitions: once, and without a
-/// connection if that is this broker. The caller retries, and never waits for a disk.
+/// Sends the markers of prepared transactions to the partition leaders, without a connection if the
+/// leader is this broker. It makes a single attempt; the caller retries, and never blocks on a
+/// disk.
 @OwnedBy("any thread")
 public final class MarkerSender {
     private static final Logger log = LoggerFactory.getLogger(MarkerSender.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// While so many requests to a broker are under way, markers gather for the next one.
+    /// The maximum number of in-flight requests per broker. At the limit, markers accumulate for
+    /// the next request.
     private static final int UNDER_WAY_MAX = 4;
 
-    /// Markers for one broker.
+    /// The markers of one transaction for one broker.
     private record Sent(
             TransactionMarkers markers,
             List<TopicPartition> partitions,
@@ -65,8 +67,8 @@ public final class MarkerSender {
     private final MarkerAppender local;
     private final ConcurrentHashMap<Integer, Destination> destinations = new ConcurrentHashMap<>();
 
-    /// @param listener that brokers use among themselves
-    /// @param local writes markers into partitions that this broker leads
+    /// @param listener the inter-broker listener
+    /// @param local writes markers to the partitions that this broker leads
     public MarkerSender(
             int brokerId,
             String listener,
@@ -82,7 +84,7 @@ public final class MarkerSender {
         this.local = local;
     }
 
-    /// As [dev.odradek.groups.transaction.TransactionCluster#writeMarkers].
+    /// See [dev.odradek.groups.transaction.TransactionCluster#writeMarkers].
     public void write(
             TransactionMarkers markers, Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
         ClusterImage image = cluster.get();
@@ -92,7 +94,8 @@ public final class MarkerSender {
             PartitionRegistration registration =
                     image.topics().partition(partition.topic(), partition.partition());
             if (registration == null) {
-                // Deleted: whoever had added it knew it, so it is not too new to be known.
+                // The partition was deleted. It existed when it was added to the transaction, so it
+                // cannot be too new for this image.
                 settled.put(partition, ErrorCode.NONE);
             } else if (registration.leader() == PartitionRegistration.NO_LEADER) {
                 settled.put(partition, ErrorCode.LEADER_NOT_AVAILABLE);
@@ -141,7 +144,8 @@ public final class MarkerSender {
                 local.append(
                         loop, end, partition, error -> onAnswer.accept(Map.of(partition, error)));
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                // Without an answer nobody would try again, and the transaction never end.
+                // Report an error, or the marker is never retried and the transaction never
+                // completes.
                 bugs.report("appending a transaction marker to ", partition.toString(), bug);
                 onAnswer.accept(Map.of(partition, ErrorCode.UNKNOWN_SERVER_ERROR));
             }
@@ -195,15 +199,15 @@ public final class MarkerSender {
                 ErrorCode error = answered.getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR);
                 errors.put(partition, error);
                 if (error != ErrorCode.NONE) {
-                    log.debug("No marker yet in {}: {}, {}", partition, error, each.markers());
+                    log.debug("Failed to write a transaction marker to {}, retrying: {}, {}", partition, error, each.markers());
                 }
             }
             each.onAnswer().accept(errors);
         }
     }
 
-    /// Another broker, and what is to go there.
-    @OwnedBy("its monitor, not held while sending or telling")
+    /// The queue of markers for another broker.
+    @OwnedBy("its monitor, which is not held while sending or running callbacks")
     private final class Destination {
         private final int id;
         private List<Sent> gathered = new ArrayList<>();
@@ -236,7 +240,7 @@ public final class MarkerSender {
                             ? null
                             : broker.endpoint(listener).orElse(null);
             if (endpoint == null) {
-                onDone(all, new PeerOutcome.Failed<>(false, "broker " + id + " is not there"));
+                onDone(all, new PeerOutcome.Failed<>(false, "broker " + id + " is not available"));
                 return;
             }
             channel(endpoint)
@@ -261,7 +265,7 @@ public final class MarkerSender {
                 case PeerOutcome.Unsupported<WriteTxnMarkersResponse> _ ->
                         all.forEach(sent -> sent.fail(ErrorCode.NETWORK_EXCEPTION));
                 case PeerOutcome.Failed<WriteTxnMarkersResponse> failed -> {
-                    log.debug("Markers did not get to broker {}: {}", id, failed.reason());
+                    log.debug("Failed to send transaction markers to broker {}, retrying: {}", id, failed.reason());
                     all.forEach(sent -> sent.fail(ErrorCode.NETWORK_EXCEPTION));
                 }
             }

@@ -18,23 +18,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Packs the records of a shard into batches, within the current settings of its topic.
+/// Packs the records of a shard into batches, according to the current config of its topic.
 ///
 /// Threads: the shard's queue.
 final class RecordBatches implements BatchLimit {
     private static final Logger LOG = LoggerFactory.getLogger(RecordBatches.class);
 
-    /// Upper bound of a record's framing: length, attributes, timestamp and offset deltas, two
-    /// lengths, header count.
+    /// An upper bound on a record's framing: length, attributes, timestamp and offset deltas, key
+    /// and value lengths, and header count.
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
-    /// Upper bound of a batch's header and the framing of its codec.
+    /// An upper bound on a batch's header and the framing of its codec.
     private static final int BATCH_OVERHEAD_BYTES = 128;
 
-    /// Coordinators do not count what they write for a producer: they write it once.
+    /// Coordinators use no sequence numbers for the records that they write on behalf of a
+    /// producer, because they write them only once.
     private static final int COORDINATOR_SEQUENCE = 0;
 
-    /// Clients retry a rejected write at once, so the error is logged only this often per shard.
+    /// Clients retry a rejected write immediately, so each shard logs the error at most once per
+    /// this interval.
     private static final long REPORT_INTERVAL_MS = 30_000;
 
     private final String topic;
@@ -43,7 +45,7 @@ final class RecordBatches implements BatchLimit {
     private final Clock clock;
     private final RateLimitedLog oversized;
 
-    /// @param coordinatorCodec applies unless the topic has a `compression.type` of its own
+    /// @param coordinatorCodec the codec to use unless the topic sets its own `compression.type`
     RecordBatches(String topic, CoordinatorLog log, Codec coordinatorCodec, Clock clock) {
         this.topic = topic;
         this.log = log;
@@ -57,7 +59,7 @@ final class RecordBatches implements BatchLimit {
         return BATCH_OVERHEAD_BYTES + estimatedBytes(records) <= safeBytes();
     }
 
-    /// The compressed size counts. It is measured only where the estimate leaves a doubt.
+    /// Checks the compressed size, which is measured only if the estimate is inconclusive.
     @Override
     public boolean admits(Message firstKey, List<EncodedRecord> records) {
         if (surelyFits(records)) {
@@ -65,7 +67,7 @@ final class RecordBatches implements BatchLimit {
         }
         long estimatedBytes = BATCH_OVERHEAD_BYTES + estimatedBytes(records);
         int bytesMax = log.batchBytesMax();
-        // Compaction could not read a batch that decompresses to more.
+        // Compaction could not read a batch with a larger decompressed size.
         boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(bytesMax);
         long sizeBytes = isReadable ? build(records, null).readableBytes() : estimatedBytes;
         if (sizeBytes > bytesMax) {
@@ -74,10 +76,10 @@ final class RecordBatches implements BatchLimit {
         return sizeBytes <= bytesMax;
     }
 
-    /// The end, exclusive, of the batch that begins at `from`: as many whole units as are sure to
-    /// fit, and at least one, which [#admits] has accepted.
+    /// Returns the exclusive end index of the batch that starts at `from`. The batch has as many
+    /// whole units as certainly fit, and at least one, which [#admits] has accepted.
     ///
-    /// @param unitEnd gives the end of the unit that begins at an index
+    /// @param unitEnd returns the end of the unit that starts at an index
     int batchEnd(List<EncodedRecord> records, int from, IntUnaryOperator unitEnd) {
         long leftBytes = (long) safeBytes() - BATCH_OVERHEAD_BYTES;
         int until = from;
@@ -92,7 +94,7 @@ final class RecordBatches implements BatchLimit {
         return until;
     }
 
-    /// @param transaction that the records are a part of; null for none
+    /// @param transaction the transaction that the records belong to, or null for none
     ByteBuf build(List<EncodedRecord> records, @Nullable TransactionalWrite transaction) {
         long timestampMs = clock.wallMs();
         ByteBuf batch =
@@ -118,7 +120,7 @@ final class RecordBatches implements BatchLimit {
         return ofTopic == null ? coordinatorCodec : ofTopic;
     }
 
-    /// The uncompressed size that is sure to fit. A codec can enlarge incompressible data.
+    /// Returns the uncompressed size that certainly fits. A codec can enlarge incompressible data.
     private int safeBytes() {
         int bytesMax = log.batchBytesMax();
         return codec().compression() == Compression.NONE ? bytesMax : bytesMax - bytesMax / 4;
@@ -133,10 +135,7 @@ final class RecordBatches implements BatchLimit {
     }
 
     private String tooLarge(Message firstKey, int recordCount, long sizeBytes, int bytesMax) {
-        return ("Cannot write to %s-%s: a batch of %s bytes with %s record(s), starting with %s, is"
-                        + " too large. The limit is %s bytes. Clients get UNKNOWN_SERVER_ERROR."
-                        + " Increase max.message.bytes of the topic %s, and segment.bytes if that is"
-                        + " smaller, or set its compression.type. No restart is needed")
+        return ("Failed to write to %s-%s: a batch of %s bytes with %s record(s), starting with" + " %s, is too large. The limit is %s bytes. Clients receive" + " UNKNOWN_SERVER_ERROR. Increase max.message.bytes of topic %s (and" + " segment.bytes if it is smaller), or set its compression.type. No" + " restart is needed")
                 .formatted(
                         topic,
                         log.partition(),

@@ -3,15 +3,15 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.groups.shard.ClientContext;
 
-/// The client that a request came from.
+/// The [ClientContext] of a request that arrived on a connection.
 record RequestClient(RequestContext context) implements ClientContext {
     @Override
     public String clientId() {
         return context.clientId();
     }
 
-    /// As Java words an address, and so Kafka: a slash before it, and a name before that if it has
-    /// one.
+    /// Returns the address with a leading slash, which is Java's and therefore Kafka's format for
+    /// an address without a host name.
     @Override
     public String clientHost() {
         return "/" + context.clientAddress().getHostAddress();

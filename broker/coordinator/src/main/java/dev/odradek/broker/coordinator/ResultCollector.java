@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Waits for a number of results, from any threads, and passes them on as one list in their order.
+/// Collects a fixed number of results from any threads and delivers them as one list in index
+/// order.
 final class ResultCollector<T> {
     private final T[] results;
     private final AtomicInteger missing;
     private final Consumer<List<T>> whenComplete;
 
-    /// @param count how many results will come; with 0 the empty list is passed on at once
+    /// @param count the number of expected results; if 0, the empty list is delivered immediately
     @SuppressWarnings("unchecked") // only set() fills the array
     ResultCollector(int count, Consumer<List<T>> whenComplete) {
         this.results = (T[]) new Object[count];
@@ -22,7 +23,7 @@ final class ResultCollector<T> {
         }
     }
 
-    /// Once for each index; the last one passes all on.
+    /// Sets one result. Must be called once per index; the last call delivers the list.
     void set(int index, T result) {
         results[index] = result;
         if (missing.decrementAndGet() == 0) {

@@ -35,20 +35,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Drives a shard on the partition it lives in: loads it, runs its decisions on a queue, writes
-/// their records, and tells it of commits.
+/// Runs a shard on its partition: loads it, runs its operations on a queue, writes their records,
+/// and notifies it of commits.
 ///
-/// Decisions that come one after another are written together: a decision leaves its records
-/// pending, and the task that writes them queues up behind the decisions that are waiting already.
-/// So a batch grows with the load, and a lone commit waits for nothing. A batch ends between
-/// decisions, or where a decision allows it.
+/// Consecutive operations are written together. An operation leaves its records pending, and the
+/// flush task is queued after the operations that are already waiting. Batches therefore grow with
+/// the load, and a single commit is not delayed. A batch ends between operations, or where an
+/// operation allows a split.
 @OwnedBy("coordinator queue")
 final class ShardDriver<S extends CoordinatorShard> {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDriver.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(LOG);
     private static final BugLog bugs = new BugLog(LOG);
 
-    /// As much is written at once even when more decisions wait.
+    /// The pending size at which records are flushed immediately, even if more operations are
+    /// queued.
     private static final int PENDING_BYTES_MAX = 512 * 1024;
 
     private final CoordinatorRuntime.Plan<S> plan;
@@ -72,15 +73,15 @@ final class ShardDriver<S extends CoordinatorShard> {
     private boolean flushQueued;
     private long pendingSinceNanos;
 
-    /// Said once, not for every batch that fails alike.
+    /// The last append error, kept so that a repeated error is logged only once.
     private ErrorCode lastAppendError = ErrorCode.NONE;
 
-    /// @param workers load, and delete records
-    /// @param meters of all shards
-    /// @param onBroken told, on the queue, when it could not be loaded or when memory and log may
-    ///   differ: the shard has to be closed and loaded anew
-    /// @param onWritten told, on the queue, when something was written
-    /// @param news takes what an operator has to know of this shard and the others
+    /// @param workers the pool that loads the shard and deletes records
+    /// @param meters the meters shared by all shards
+    /// @param onBroken called on the queue if loading failed or memory and log may have diverged;
+    ///   the shard must then be closed and reloaded
+    /// @param onWritten called on the queue after each successful write
+    /// @param news the log of events for operators, shared by all shards
     ShardDriver(
             CoordinatorRuntime.Plan<S> plan,
             CoordinatorLog log,
@@ -123,18 +124,18 @@ final class ShardDriver<S extends CoordinatorShard> {
         return log;
     }
 
-    /// Any thread.
+    /// May be called on any thread.
     ShardState state() {
         return state;
     }
 
-    /// The requests that wait for this shard; any thread.
+    /// Returns the requests that are waiting for this shard. May be called on any thread.
     Set<ResponseFuture<?>> unanswered() {
         return unanswered;
     }
 
-    /// Begins to load, after a pause where loading or writing has just failed. From any thread,
-    /// once.
+    /// Starts loading, after a backoff if loading or writing has just failed. Called once, on any
+    /// thread.
     void start(long pauseMs) {
         timers.onTimer(this::onTimer);
         log.watchHighWatermark(this::onHighWatermark);
@@ -145,25 +146,26 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
-    /// As [ShardCore#answerAtOnce]; from any thread.
+    /// See [ShardCore#answerAtOnce]. May be called on any thread.
     <Q extends Message, R extends Message> @Nullable R answerAtOnce(
             Operation<S, Q, R> operation, ClientContext client, Q request) {
         return state == ShardState.ACTIVE ? shard.answerAtOnce(operation, client, request) : null;
     }
 
-    /// Lets the shard decide; from any thread.
+    /// Submits an operation to the shard. May be called on any thread.
     ///
-    /// @param future the one that the decision completes, or keeps for later; fails when it cannot
+    /// @param future completed by the operation, now or later; fails if the operation cannot run
     void decide(ResponseFuture<?> future, BiConsumer<S, CoordinatorResult> decision) {
         ask(future, () -> shard.decide(clock.wallMs(), decision));
     }
 
-    /// As [#decide], for a decision that nobody waits for and that outlasts a stall.
+    /// Like [#decide], for an operation that no client waits for. It stays queued during a stall
+    /// instead of failing.
     void decideEventually(BiConsumer<S, CoordinatorResult> decision) {
         enqueue(() -> run(ResponseFuture.NOBODY, () -> shard.decide(clock.wallMs(), decision)));
     }
 
-    /// As [#decide], for records that are a part of a transaction: a batch of their own.
+    /// Like [#decide], for records that belong to a transaction. They form a batch of their own.
     void decideInTransaction(
             TransactionalWrite transaction,
             ResponseFuture<?> future,
@@ -178,8 +180,8 @@ final class ShardDriver<S extends CoordinatorShard> {
                 });
     }
 
-    /// Writes the marker of a transaction, which decides on all that was written as a part of it;
-    /// from any thread.
+    /// Writes a transaction marker, which commits or aborts all records of the transaction. May be
+    /// called on any thread.
     ///
     /// @param future completes when the marker is committed
     void endTransaction(TransactionEnd end, ResponseFuture<ErrorCode> future) {
@@ -191,14 +193,16 @@ final class ShardDriver<S extends CoordinatorShard> {
                 });
     }
 
-    /// Fails at once during a stall, so that the client looks for the coordinator again.
+    /// Enqueues a request. Fails it immediately during a stall, so that the client rediscovers the
+    /// coordinator.
     private void ask(ResponseFuture<?> future, Runnable decision) {
         if (log.isStalled() || !queue.offer(meters.requests().timed(() -> run(future, decision)))) {
             future.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
-    /// As [dev.odradek.groups.shard.Reentry#decide]: never refused while the queue is there.
+    /// Implements [dev.odradek.groups.shard.Reentry#decide]. The operation is never rejected while
+    /// the queue is running.
     private void reenter(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
         boolean isAccepted =
                 queue.tryExecute(() ->
@@ -213,7 +217,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
-    /// As [#ask], once nothing is pending that was decided before.
+    /// Like [#ask], but first flushes the pending records of earlier operations.
     private void askAlone(ResponseFuture<?> future, Runnable decision) {
         ask(
                 future,
@@ -227,10 +231,11 @@ final class ShardDriver<S extends CoordinatorShard> {
                 });
     }
 
-    /// Sends everyone away and stops. From any thread; a second time does nothing.
+    /// Fails all pending requests and stops the shard. May be called on any thread; idempotent.
     void close() {
         if (!closing.getAndSet(true)) {
-            // At once: a successor may watch the same log before the queue gets to the rest.
+            // Unregister now, because a successor may watch the same log before the queue runs
+            // closeNow().
             log.unwatchHighWatermark();
             enqueue(this::closeNow);
             if (log.isStalled()) {
@@ -244,14 +249,14 @@ final class ShardDriver<S extends CoordinatorShard> {
         ShardState before = state;
         state = ShardState.CLOSED;
         if (before == ShardState.ACTIVE) {
-            // Those whose records wait to be written are refused: nothing of them is in the log.
+            // Requests whose records are still pending fail; none of those records is in the log.
             shard.unload(clock.wallMs());
             timers.cancelAll();
-            LOG.debug("{} partition={} unloaded", plan.name(), log.partition());
+            LOG.debug("Unloaded {} partition {}", plan.name(), log.partition());
         }
     }
 
-    // On a worker.
+    // On a worker thread
 
     private void load() {
         if (closing.get()) {
@@ -265,12 +270,12 @@ final class ShardDriver<S extends CoordinatorShard> {
             long tookMs = (clock.nanoTime() - startNanos) / 1_000_000;
             enqueue(() -> loaded(loaded, tookMs));
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            failures.error(name() + " could not be loaded", e);
+            failures.error("Failed to load " + name(), e);
             enqueue(this::loadFailed);
         }
     }
 
-    // On the queue.
+    // On the queue
 
     private void loaded(ShardLoader.Loaded loaded, long tookMs) {
         if (state != ShardState.LOADING) {
@@ -280,18 +285,11 @@ final class ShardDriver<S extends CoordinatorShard> {
         meters.loads().record(tookMs);
         if (loaded.records() > 0) {
             LOG.debug(
-                    "{} partition={} loaded records={} tookMs={}",
-                    plan.name(),
-                    log.partition(),
-                    loaded.records(),
-                    tookMs);
+                    "Finished loading {} partition {}: {} records in {} ms", plan.name(), log.partition(), loaded.records(), tookMs);
         }
         if (loaded.unknownRecords() > 0) {
             LOG.warn(
-                    "{} partition={} keeps records={} of unknown types untouched",
-                    plan.name(),
-                    log.partition(),
-                    loaded.unknownRecords());
+                    "While loading {} partition {}, skipped {} records of unknown types. They" + " remain in the log", plan.name(), log.partition(), loaded.unknownRecords());
         }
         shard.loaded(clock.wallMs(), loaded.endOffset(), log.highWatermark());
         flushSoon();
@@ -333,7 +331,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
-    /// By whatever thread moves it.
+    /// Called on the thread that advances the high watermark.
     private void onHighWatermark() {
         if (!commitQueued.getAndSet(true)) {
             enqueue(this::takeCommits);
@@ -376,9 +374,9 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
-    /// Writes what is pending, and what comes of that.
+    /// Flushes the pending records, and any that their callbacks produce.
     ///
-    /// @return why it cannot be written; NONE when it is
+    /// @return the append error, or NONE on success
     private ErrorCode flushAll() {
         while (!shard.pending().isEmpty()) {
             flush();
@@ -389,30 +387,31 @@ final class ShardDriver<S extends CoordinatorShard> {
         return ErrorCode.NONE;
     }
 
-    /// Has records deleted that the shard does not need any more.
+    /// Deletes, on a worker thread, the records that the shard no longer needs.
     private void discard(long offset) {
         if (offset > log.logStartOffset()) {
             workers.execute(() -> {
                 try {
                     log.deleteBefore(offset);
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                    failures.error(name() + " cannot delete records", e);
+                    failures.error("Failed to delete redundant records of " + name(), e);
                 }
             });
         }
     }
 
-    /// Identifies the shard in the log.
+    /// Returns the shard's name for log messages.
     private String name() {
-        return plan.name() + " partition=" + log.partition();
+        return plan.name() + " partition " + log.partition();
     }
 
-    /// Runs an append; when it breaks off, nobody knows what of it is in the log.
+    /// Runs an append. If it throws, it is unknown which records reached the log, so the shard is
+    /// reloaded.
     private void write(Runnable append) {
         try {
             append.run();
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            failures.error(name() + " could not be written", e);
+            failures.error("Failed to write to " + name() + ", reloading it", e);
             lastAppendError = ErrorCode.UNKNOWN_SERVER_ERROR;
             if (shard.isPending()) {
                 shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -421,7 +420,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         }
     }
 
-    /// @param transaction that the records are a part of; null for none
+    /// @param transaction the transaction that the records belong to, or null for none
     private void append(List<EncodedRecord> records, @Nullable TransactionalWrite transaction) {
         VerificationGuard guard =
                 transaction == null ? VerificationGuard.NONE : transaction.guard();
@@ -434,7 +433,7 @@ final class ShardDriver<S extends CoordinatorShard> {
                 case CoordinatorLog.Appended.Rejected(var error) -> {
                     refused(error);
                     if (next > 0) {
-                        // A part is in the log that memory has taken back.
+                        // Some of the records are in the log but have been undone in memory.
                         onBroken.run();
                     }
                     return;
@@ -477,12 +476,12 @@ final class ShardDriver<S extends CoordinatorShard> {
     private void refused(ErrorCode error) {
         switch (error) {
             case INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, TRANSACTION_COORDINATOR_FENCED -> {
-                // The log is sound: whoever wrote had no right to.
+                // The log is healthy; the writer was fenced or had no valid transaction.
             }
             default -> {
                 if (error != lastAppendError) {
                     LOG.warn(
-                            "{} partition={} append error={}", plan.name(), log.partition(), error);
+                            "Failed to append to {} partition {}: {}", plan.name(), log.partition(), error);
                     lastAppendError = error;
                 }
             }
@@ -492,7 +491,7 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     private void enqueue(Runnable task) {
         if (!queue.tryExecute(task)) {
-            LOG.debug("{} partition={} is going down", plan.name(), log.partition());
+            LOG.debug("Dropped a task of {} partition {} because it is shutting down", plan.name(), log.partition());
         }
     }
 }

@@ -15,15 +15,16 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
-/// Replays a partition into a shard. Blocks; runs on a worker, which owns the shard meanwhile.
+/// Replays a partition into a shard. Blocks; runs on a worker thread, which owns the shard while
+/// loading.
 final class ShardLoader {
-    /// What a load amounted to.
+    /// The result of a load.
     ///
-    /// @param endOffset the log's end when it was reached
-    /// @param unknownRecords of types that a later release left
+    /// @param endOffset the log end offset when loading finished
+    /// @param unknownRecords the number of records with unknown types, written by a later release
     record Loaded(long endOffset, long records, long unknownRecords) {}
 
-    /// One batch of records about groups has a few megabytes at most.
+    /// A generous limit; a batch of group records is at most a few megabytes.
     private static final long DECOMPRESSED_BYTES_MAX = 1L << 30;
 
     private final CoordinatorLog log;
@@ -35,7 +36,7 @@ final class ShardLoader {
     private long records;
     private long unknownRecords;
 
-    /// @param bufferBytes how much is read at a time
+    /// @param bufferBytes the number of bytes to read at a time
     ShardLoader(CoordinatorLog log, ShardCore<?> shard, RecordCodec codec, int bufferBytes) {
         this.log = log;
         this.shard = shard;
@@ -43,9 +44,9 @@ final class ShardLoader {
         this.bufferBytes = bufferBytes;
     }
 
-    /// @param isCancelled looked at between reads; then the result means nothing
-    /// @throws IOException when the log cannot be read, or has no batches where they should be
-    /// @throws RuntimeException when it holds what it should not
+    /// @param isCancelled checked between reads; if it returns true, the result is meaningless
+    /// @throws IOException if the log cannot be read or an expected batch is missing
+    /// @throws RuntimeException if the log contains invalid records
     Loaded load(BooleanSupplier isCancelled) throws IOException {
         nextOffset = log.logStartOffset();
         ByteBuf buffer = Unpooled.buffer(Math.min(bufferBytes, 64 * 1024));
@@ -75,7 +76,7 @@ final class ShardLoader {
             }
         }
         if (scanner.end() == BatchScanner.End.MALFORMED || nextOffset == before) {
-            throw new IOException("no record batch where offset " + nextOffset + " should be");
+            throw new IOException("missing or corrupt record batch at offset " + nextOffset);
         }
     }
 

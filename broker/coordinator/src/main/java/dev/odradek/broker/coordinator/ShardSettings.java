@@ -2,9 +2,9 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.wire.compress.Codec;
 
-/// How the shards of a coordinator are run.
+/// The settings for running the shards of a coordinator.
 ///
-/// @param compression of the batches they write
-/// @param loadBufferBytes how much of the log is read at a time while loading
+/// @param compression the codec of the batches that they write
+/// @param loadBufferBytes the number of bytes to read at a time while loading
 /// @param commitTimeoutMs how long a client waits for its records to be committed
 public record ShardSettings(Codec compression, int loadBufferBytes, long commitTimeoutMs) {}

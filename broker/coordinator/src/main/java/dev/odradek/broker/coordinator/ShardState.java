@@ -1,13 +1,13 @@
 package dev.odradek.broker.coordinator;
 
-/// Where a shard of a coordinator stands.
+/// The lifecycle state of a coordinator shard.
 public enum ShardState {
-    /// It reads what its partition holds.
+    /// The shard is replaying its partition.
     LOADING,
-    /// It answers.
+    /// The shard is serving requests.
     ACTIVE,
-    /// It could not be loaded, and will be tried again.
+    /// The shard failed to load and will be retried.
     FAILED,
-    /// It is another broker's, or the node stops.
+    /// Another broker leads the partition, or the node is shutting down.
     CLOSED
 }

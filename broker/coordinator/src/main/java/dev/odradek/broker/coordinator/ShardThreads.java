@@ -7,15 +7,16 @@ import dev.odradek.broker.config.ThreadCounts;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The queues and loaders of a coordinator's shards in one log directory. A shard appends on its
-/// queue, so a stalled directory stops only shards that need it anyway. Threads start at first use.
+/// The queues and loader threads of a coordinator's shards in one log directory. A shard appends on
+/// its queue, so a stalled directory blocks only the shards that depend on it. Threads start on
+/// first use.
 final class ShardThreads {
     private static final int QUEUE_CAPACITY = 100_000;
 
     private final List<TaskQueue> queues = new ArrayList<>();
     private final WorkerPool loaders;
 
-    /// @param ordinal how many directories the coordinator had before this one
+    /// @param ordinal the index of the log directory, in the coordinator's order of first use
     ShardThreads(
             CoordinatorRuntime.Plan<?> plan, int ordinal, Tasks tasks, CoordinatorMeters meters) {
         loaders =

@@ -14,18 +14,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The timers of one shard. A heartbeat moves a timer further away each time, so that is made
-/// cheap: only its deadline changes, and the entry in the heap finds out when it comes up. One task
-/// on the queue stands for the earliest of all.
-@OwnedBy("coordinator queue; deadlines move on any thread")
+/// The timers of one shard. Every heartbeat extends a timer, so extending is cheap: only the
+/// deadline changes, and the heap entry is requeued when it reaches the top. A single scheduled
+/// task on the queue covers the earliest timer.
+@OwnedBy("coordinator queue; deadlines are extended on any thread")
 final class ShardTimers implements CoordinatorTimer {
     private static final class Entry {
-        /// The deadline of a timer that has run out or was cancelled.
+        /// The deadline of a timer that has expired or was canceled.
         static final long OVER = Long.MIN_VALUE;
 
         final TimerKey key;
 
-        /// Other threads may move it, but only further away.
+        /// Other threads may extend the deadline, but never shorten it.
         final AtomicLong deadlineMs;
 
         long queuedForMs;
@@ -57,7 +57,7 @@ final class ShardTimers implements CoordinatorTimer {
         this.clock = clock;
     }
 
-    /// Who is told; before the first timer is set.
+    /// Sets the listener for expired timers. Must be called before the first timer is scheduled.
     void onTimer(Consumer<TimerKey> listener) {
         onTimer = listener;
     }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// The share coordinator as the broker's settings want it.
+/// The share coordinator, built from the broker settings.
 ///
 /// Threads: any.
 public final class ShareCoordinator {
@@ -36,7 +36,7 @@ public final class ShareCoordinator {
         this.meters = meters;
     }
 
-    /// @param topics of the cluster as it is at the moment
+    /// @param topics supplies the latest topic metadata on each call
     public static ShareCoordinator open(
             BrokerConfig config, Clock clock, Tasks tasks, Supplier<TopicsView> topics) {
         var settings =
@@ -84,9 +84,10 @@ public final class ShareCoordinator {
         return meters;
     }
 
-    /// Asks the shard of each share partition.
+    /// Submits each share partition of the request to its shard.
     ///
-    /// @param onResponse called once, by any thread; what is not coordinated here has an error
+    /// @param onResponse called once, on any thread; partitions that this broker does not
+    ///   coordinate have an error
     public <Q extends Message, R extends Message, P, A> void ask(
             ShareStateApi<Q, R, P, A> api, Q request, Consumer<R> onResponse) {
         String groupId = api.groupId(request);
@@ -111,8 +112,8 @@ public final class ShareCoordinator {
         }
     }
 
-    /// Kafka's brokers name a partition several times when several writes have waited, and look for
-    /// one answer to all of them.
+    /// Merges responses into one result per partition. Kafka brokers repeat a partition in a
+    /// request when several writes were queued, and expect a single result for all of them.
     private static <R extends Message, A> R join(ShareStateApi<?, R, ?, A> api, List<R> responses) {
         Map<SharePartitionKey, Part<A>> answers = new LinkedHashMap<>();
         for (R response : responses) {

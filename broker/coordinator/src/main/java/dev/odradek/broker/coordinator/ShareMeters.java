@@ -4,7 +4,7 @@ import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 
-/// Counts what the leaders of share partitions have written by this broker's share coordinator.
+/// Measures the writes that share partition leaders send to this broker's share coordinator.
 ///
 /// Threads: any.
 public final class ShareMeters {
@@ -20,12 +20,12 @@ public final class ShareMeters {
         latencies = new Histogram(clock, MICROS_IN_MS);
     }
 
-    /// One for each share partition that was written.
+    /// Returns the meter that counts one event per share partition written.
     public Meter writes() {
         return writes;
     }
 
-    /// How long requests to write took until they were committed, in ms.
+    /// Returns the time from a write request to its commit, in milliseconds.
     public Histogram latencies() {
         return latencies;
     }

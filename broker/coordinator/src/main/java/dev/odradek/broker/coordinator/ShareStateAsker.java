@@ -27,18 +27,19 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks one API of the share coordinators, and asks again with growing pauses while they are not
-/// there, move or load. The one of this broker is asked without a connection.
+/// A client for one API of the share coordinators. It retries with exponential backoff while a
+/// coordinator is unavailable, moving or loading, and calls this broker's own coordinator without a
+/// connection.
 ///
-/// Each share partition finds its way by itself. What waits for the same broker goes in one request
-/// for each group.
+/// Each share partition is routed independently. Partitions queued for the same broker are batched
+/// into one request per group.
 ///
 /// Source: Kafka 4.3.1 PersisterStateManager.
 ///
-/// @param <Q> the request
-/// @param <R> the response
-/// @param <P> what is asked about one partition
-/// @param <A> what is answered about it
+/// @param <Q> the request type
+/// @param <R> the response type
+/// @param <P> the per-partition request data
+/// @param <A> the per-partition result
 @OwnedBy("any thread")
 final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
     private static final Logger log = LoggerFactory.getLogger(ShareStateAsker.class);
@@ -46,7 +47,8 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
     private static final long PAUSE_MS_FIRST = 20;
     private static final long PAUSE_MS_LAST = 1_000;
 
-    /// While so many requests to a broker are under way, others gather.
+    /// The maximum number of in-flight requests per broker. At the limit, partitions accumulate for
+    /// the next request.
     private static final int UNDER_WAY_MAX = 2;
 
     private final ShareStateApi<Q, R, P, A> api;
@@ -59,10 +61,10 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
         this.routes = routes;
         unanswered =
                 RateLimitedLog.forBursts(
-                        log, routes.timers()::schedule, "share partitions got no answer");
+                        log, routes.timers()::schedule, "share state requests timed out");
     }
 
-    /// @param then gets the answers in the order of the request; called once, by any thread
+    /// @param then called once, on any thread, with the results in request order
     void ask(Q request, Consumer<R> then) {
         List<Part<P>> parts = api.parts(request);
         var answers =
@@ -79,7 +81,7 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
         send(questions);
     }
 
-    /// @param then called once, by any thread
+    /// @param then called once, on any thread
     Question question(SharePartitionKey key, Part<P> part, Consumer<Part<A>> then) {
         return new Question(key, part, then);
     }
@@ -108,7 +110,7 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
         remote.forEach(Outbox::send);
     }
 
-    /// One share partition, until there is an answer.
+    /// The request for one share partition, until it has a result.
     final class Question {
         private final SharePartitionKey key;
         private final Part<P> part;
@@ -142,7 +144,8 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
             }
         }
 
-        /// Asks again, or gives up; neither before this returns.
+        /// Schedules a retry, or the failure after the timeout. Neither runs before this method
+        /// returns.
         private void failed(ErrorCode error) {
             long tookMs = TimeUnit.NANOSECONDS.toMillis(routes.clock().nanoTime() - sinceNanos);
             if (tookMs < routes.timeoutMs()) {
@@ -153,19 +156,17 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
             }
             unanswered.info(() ->
                     LogText.line(
-                            "No share coordinator answered %s of %s within %d ms: %s"
-                                    .formatted(api.api(), key, tookMs, error)));
+                            ("%s for share partition %s timed out after %d ms of retries to the" + " share coordinator: %s").formatted(api.api(), key, tookMs, error)));
             String message =
-                    "No share coordinator could answer within %d ms: %s"
-                            .formatted(tookMs, error.message());
+                    "The request to the share coordinator timed out after %d ms: %s".formatted(tookMs, error.message());
             if (!routes.timers().tryExecute(() -> then.accept(api.refusal(key, error, message)))) {
-                log.debug("{} goes without an answer: the node stops", api.api());
+                log.debug("Dropped the response to {} because the node is shutting down", api.api());
             }
         }
     }
 
-    /// What another broker is to be asked.
-    @OwnedBy("its monitor, not held while sending or telling")
+    /// The queue of requests for another broker.
+    @OwnedBy("its monitor, which is not held while sending or running callbacks")
     private final class Outbox {
         private final Endpoint broker;
         private final List<Question> gathered = new ArrayList<>();
@@ -197,7 +198,8 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
             }
         }
 
-        /// All that waits for the group that has waited longest; nothing when it has to wait on.
+        /// Removes and returns the queued partitions of the group that has waited longest. Returns
+        /// an empty list if nothing can be sent now.
         private synchronized List<Question> take() {
             if (underWay == UNDER_WAY_MAX || gathered.isEmpty()) {
                 return List.of();
@@ -207,7 +209,7 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
             var taken = new LinkedHashMap<SharePartitionKey, Question>();
             for (Iterator<Question> each = gathered.iterator(); each.hasNext(); ) {
                 Question question = each.next();
-                // A partition has one answer in a response.
+                // A response has only one result per partition.
                 if (question.key.groupId().equals(groupId)
                         && taken.putIfAbsent(question.key, question) == null) {
                     each.remove();
@@ -232,10 +234,7 @@ final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
                 }
                 case PeerOutcome.Failed<R> failed -> {
                     log.debug(
-                            "No answer to {} from broker {}: {}",
-                            api.api(),
-                            broker.nodeId(),
-                            failed.reason());
+                            "{} request to broker {} failed: {}", api.api(), broker.nodeId(), failed.reason());
                     sent.forEach(question -> question.failed(ErrorCode.NETWORK_EXCEPTION));
                 }
             }

@@ -4,13 +4,13 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.peer.PeerChannels;
 
-/// How a broker gets to the share coordinators.
+/// The dependencies that a broker needs to reach the share coordinators.
 ///
-/// @param brokerId of this node
-/// @param listener that brokers use among themselves
+/// @param brokerId the ID of this node
+/// @param listener the inter-broker listener
 /// @param local the share coordinator of this node
-/// @param timers runs what is asked once more
-/// @param timeoutMs how long a broker may take to answer, and after which nothing is asked again
+/// @param timers the queue that runs retries
+/// @param timeoutMs the timeout of each request, and the time after which retries stop
 public record ShareStateRoutes(
         int brokerId,
         String listener,

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Asks the share coordinators of the cluster, wherever they are.
+/// Sends requests to the share coordinators of the cluster, local or remote.
 @OwnedBy("any thread")
 public final class ShareStateSender implements ShareStates {
     private final ShareStateAsker<

@@ -6,8 +6,9 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Waits for a transaction marker, but not for a stalled log directory. The coordinator's other
-/// markers for this broker wait behind the response, and the partition may get another leader.
+/// Waits for a transaction marker to be committed, but gives up if the log directory stalls. The
+/// coordinator's other markers for this broker are blocked behind the response, and the partition
+/// may get another leader.
 ///
 /// Threads: any.
 final class StallAwareWaiter implements CommitWaiter {
@@ -36,8 +37,8 @@ final class StallAwareWaiter implements CommitWaiter {
         isDone.set(true);
     }
 
-    /// Checks for a stall until the outcome is known. On one, runs `abandon` and reports an error
-    /// on which every coordinator retries.
+    /// Polls for a stall until the outcome is known. On a stall, runs `abandon` and reports an
+    /// error that every coordinator retries.
     void giveUpOnStall(Runnable abandon) {
         loop.schedule(
                 CHECK_MS,

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks for the topics of regular expressions on threads of its own: there may be many topics, and
-/// an authorizer may take its time.
+/// Resolves regular expressions to topics on worker threads, because there may be many topics and
+/// an authorizer may block.
 final class TopicRegexSearch implements RegexResolver {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRegexSearch.class);
     private static final BugLog bugs = new BugLog(LOG);
 
-    /// Bounds the memory of one search. Whether the result fits into a batch is checked when it is
-    /// written.
+    /// Bounds the memory of one resolution. Whether the result fits into a batch is checked when it
+    /// is written.
     private static final long NAMES_BYTES_MAX = 16_000_000;
 
     private final WorkerPool workers;
@@ -62,11 +62,7 @@ final class TopicRegexSearch implements RegexResolver {
                 found.values().forEach(names -> names.retainAll(visible));
                 if (bytes(found.values()) > NAMES_BYTES_MAX) {
                     LOG.warn(
-                            "The group of client {} gets no new topics: the names that its regular"
-                                    + " expressions match take more than {} bytes; narrower ones"
-                                    + " help",
-                            LogText.quoted(context.clientId()),
-                            NAMES_BYTES_MAX);
+                            "Failed to resolve the regex subscriptions of the group of client" + " {}: the matching topic names exceed {} bytes. The group" + " receives no new topics until it uses narrower regular" + " expressions", LogText.quoted(context.clientId()), NAMES_BYTES_MAX);
                     return null;
                 }
             }

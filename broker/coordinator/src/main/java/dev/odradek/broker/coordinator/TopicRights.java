@@ -3,11 +3,11 @@ package dev.odradek.broker.coordinator;
 import dev.odradek.broker.dispatch.RequestContext;
 import java.util.Set;
 
-/// Tells for which topics a client has a right.
+/// Determines the topics on which a client has a certain permission.
 @FunctionalInterface
 public interface TopicRights {
-    /// May block.
+    /// Filters topics by permission. May block.
     ///
-    /// @return those of `topics` for which whoever sent the request has it
+    /// @return the subset of `topics` for which the sender of the request is authorized
     Set<String> allowed(RequestContext context, Set<String> topics);
 }

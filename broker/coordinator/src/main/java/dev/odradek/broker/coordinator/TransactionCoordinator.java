@@ -13,7 +13,7 @@ import dev.odradek.groups.transaction.TransactionOperations;
 import dev.odradek.groups.transaction.TransactionRecordCodec;
 import dev.odradek.wire.compress.Codec;
 
-/// The transaction coordinator as the broker's settings want it.
+/// Builds the transaction coordinator from the broker settings.
 public final class TransactionCoordinator {
     private TransactionCoordinator() {}
 

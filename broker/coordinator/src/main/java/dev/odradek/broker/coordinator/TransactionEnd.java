@@ -2,8 +2,9 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.wire.record.EndTxnMarker;
 
-/// The end of a producer's transaction, as its coordinator has decided it.
+/// The outcome of a producer's transaction, as decided by its coordinator.
 ///
-/// @param transactionVersion of the coordinator's protocol; 0 where it did not say
+/// @param transactionVersion the `transaction.version` that the coordinator sent, or 0 if it sent
+///   none
 public record TransactionEnd(
         long producerId, short producerEpoch, EndTxnMarker marker, int transactionVersion) {}

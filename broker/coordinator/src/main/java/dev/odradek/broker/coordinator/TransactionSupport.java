@@ -1,13 +1,14 @@
 package dev.odradek.broker.coordinator;
 
-/// What a client that writes in a transaction knows, by the version of its request. Source: Kafka
-/// 4.3.1 AddPartitionsToTxnManager.TransactionSupportedOperation; KIP-890.
+/// The transaction features that a client supports, derived from the version of its request.
+/// Source: Kafka 4.3.1 AddPartitionsToTxnManager.TransactionSupportedOperation; KIP-890.
 public enum TransactionSupport {
-    /// It adds partitions itself, and does not know TRANSACTION_ABORTABLE.
+    /// The client adds partitions itself and does not support TRANSACTION_ABORTABLE.
     ADDS_PARTITIONS,
-    /// It adds partitions itself, and aborts a transaction when it is told to.
+    /// The client adds partitions itself and aborts the transaction on TRANSACTION_ABORTABLE.
     KNOWS_ABORTABLE,
-    /// The broker that it writes to adds the partition. Its epoch rises with every transaction.
+    /// The partition leader adds the partition for the client, and the producer epoch is bumped
+    /// with every transaction.
     HAS_PARTITIONS_ADDED;
 
     public static TransactionSupport ofProduce(short version) {

@@ -2,7 +2,7 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.log.producer.VerificationGuard;
 
-/// Who writes a coordinator's records as a part of a transaction.
+/// The producer on whose behalf a coordinator writes transactional records.
 ///
-/// @param guard from the verification of the transaction on the coordinator's partition
+/// @param guard the guard from verifying the transaction on the coordinator's partition
 public record TransactionalWrite(long producerId, short producerEpoch, VerificationGuard guard) {}

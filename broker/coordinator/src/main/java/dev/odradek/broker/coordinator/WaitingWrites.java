@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the writes to each share partition in order, whatever has to be tried again: one is under
-/// way, and those that come meanwhile become one write.
+/// Keeps the writes to each share partition in order, even across retries. One write per partition
+/// is in flight, and those that arrive in the meantime are merged.
 ///
-/// Threads: any; its monitor guards the table.
+/// Threads: any; the monitor guards the map.
 final class WaitingWrites {
-    /// What several callers want written.
+    /// A write on behalf of one or more callers.
     record Write(
             SharePartitionKey key,
             Part<PartitionData> part,
@@ -25,7 +25,7 @@ final class WaitingWrites {
 
     private final Map<SharePartitionKey, ArrayDeque<Write>> waiting = new HashMap<>();
 
-    /// @return `write`, when it may go now
+    /// @return `write` if it may be sent now, or null if it was queued
     synchronized @Nullable Write add(Write write) {
         ArrayDeque<Write> before = waiting.get(write.key());
         if (before == null) {
@@ -42,9 +42,9 @@ final class WaitingWrites {
         return null;
     }
 
-    /// The write that was under way is done with.
+    /// Completes the in-flight write of a partition.
     ///
-    /// @return the one that may go now
+    /// @return the next write to send, or null if none is queued
     synchronized @Nullable Write next(SharePartitionKey key) {
         ArrayDeque<Write> left = waiting.get(key);
         Write next = left == null ? null : left.poll();
@@ -54,7 +54,7 @@ final class WaitingWrites {
         return next;
     }
 
-    /// One of them may be fenced when the other is not.
+    /// Writes with different epochs cannot be merged, because only one of them may be fenced.
     private static boolean isOfSameEpochs(Write one, Write other) {
         PartitionData first = one.part().content();
         PartitionData second = other.part().content();
@@ -62,7 +62,7 @@ final class WaitingWrites {
                 && first.stateEpoch() == second.stateEpoch();
     }
 
-    /// The coordinator lays the batches over each other.
+    /// Merges two writes by concatenating their batches, which the coordinator combines.
     private static Write join(Write earlier, Write later) {
         PartitionData first = earlier.part().content();
         PartitionData second = later.part().content();

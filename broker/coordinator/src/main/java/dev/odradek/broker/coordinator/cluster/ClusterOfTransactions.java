@@ -11,7 +11,7 @@ import dev.odradek.wire.TopicPartition;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The cluster as the transaction coordinator sees it.
+/// The transaction coordinator's view of the cluster.
 public record ClusterOfTransactions(
         MetadataCache cluster,
         CoordinatorRuntime<?> groups,

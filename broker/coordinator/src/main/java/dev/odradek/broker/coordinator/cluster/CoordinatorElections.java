@@ -18,15 +18,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells the coordinators which partitions of their internal topics this broker leads, and which
-/// topics are gone. Comes after the replicas were applied.
+/// Notifies the coordinators of the internal topic partitions that this broker leads, and of
+/// deleted topics. Runs after the replica changes of an image have been applied.
 public final class CoordinatorElections implements MetadataPublisher.Subscriber {
     private final int brokerId;
     private final Partitions partitions;
     private final TaskExecutor metadataQueue;
     private final Map<String, CoordinatorRuntime<?>> coordinatorByTopic = new LinkedHashMap<>();
 
-    /// @param metadataQueue runs a task between two images
+    /// @param metadataQueue runs a task between two metadata images
     public CoordinatorElections(
             int brokerId,
             Partitions partitions,
@@ -59,8 +59,8 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
         }
     }
 
-    /// Partitions that this broker leads are served now, which they may not have been when it began
-    /// to lead them. On the metadata queue.
+    /// Called on the metadata queue when partitions that this broker leads come online, which may
+    /// be later than the leadership change.
     public void onServed(Collection<TopicPartition> led) {
         led.forEach(this::lead);
     }
@@ -88,7 +88,8 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
         if (partition != null && partition.leadership() instanceof Leadership.Leading leading) {
             coordinator.lead(new PartitionCoordinatorLog(partition, leading.epoch()));
         } else {
-            // Its log is not available: groups must not live on what can no longer be written.
+            // The log is unavailable, so resign rather than serve state that can no longer be
+            // written.
             coordinator.resign(id.partition());
         }
     }

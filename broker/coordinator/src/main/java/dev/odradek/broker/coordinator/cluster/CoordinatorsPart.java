@@ -61,7 +61,7 @@ public final class CoordinatorsPart implements NodePart {
     private final CoordinatorRuntime<?> transactions;
     private final CoordinatorElections elections;
 
-    /// The decisions that the group coordinator leaves to the authorizer and to plug-ins.
+    /// The decisions that the group coordinator delegates to the authorizer and to plug-ins.
     ///
     /// @param describable filters the topics that a member may describe
     /// @param creatable filters the internal topics that a member may create
@@ -146,12 +146,12 @@ public final class CoordinatorsPart implements NodePart {
                 groupMeters);
     }
 
-    /// The dynamic settings of a group, by name.
+    /// Returns the dynamic config of a group, by name.
     private Map<String, String> overrides(String groupId) {
         return node.image().configs().of(ConfigResource.group(groupId));
     }
 
-    /// Producer ids come from blocks that the controller allocates.
+    /// Producer IDs come from blocks that the controller allocates.
     private ProducerIds openProducerIds(MembershipPart membership) {
         return new ProducerIds(onBlock ->
                 membership
@@ -196,22 +196,22 @@ public final class CoordinatorsPart implements NodePart {
         return shares;
     }
 
-    /// One coordinator of each type.
+    /// Returns one coordinator of each type.
     public List<CoordinatorRuntime<?>> all() {
         return List.of(groups, transactions, shares.runtime());
     }
 
-    /// The client of the share coordinators, on this broker or on others.
+    /// Returns the client for the share coordinators, local or remote.
     public ShareStates shareStates() {
         return shareStates;
     }
 
-    /// The assignors of consumer groups, the default first.
+    /// Returns the assignors of consumer groups, the default first.
     public List<Assignor> assignors() {
         return assignors;
     }
 
-    /// Creates internal topics, and the topics that clients create by using them.
+    /// Returns the component that creates internal topics and auto-created topics.
     public TopicCreation topicCreation() {
         return topicCreation;
     }
@@ -220,7 +220,7 @@ public final class CoordinatorsPart implements NodePart {
         return producerIds;
     }
 
-    /// Appends transaction markers to the partitions on this broker.
+    /// Returns the component that appends transaction markers to this broker's partitions.
     public MarkerAppender markers() {
         return markers;
     }
@@ -240,7 +240,7 @@ public final class CoordinatorsPart implements NodePart {
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // A coordinator that is elected must already see the topics of that image.
+        // The order matters: a newly elected coordinator must already see the topics of the image.
         return List.of(groupTopics, elections);
     }
 

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of the newest image as consumer groups see them. Comes before the coordinators hear
-/// of what they lead. Everybody reads; the metadata queue changes.
+/// The groups' view of the topics in the latest metadata image. It is updated before the
+/// coordinators are notified of leadership changes. Read on any thread; updated on the metadata
+/// queue.
 public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier<TopicsView> {
     private volatile View view = new View(ClusterImage.EMPTY, 0, 0);
 

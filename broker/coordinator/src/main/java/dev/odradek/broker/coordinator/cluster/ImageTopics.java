@@ -6,7 +6,7 @@ import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Topics by the newest image.
+/// Looks up topics in the latest metadata image.
 public final class ImageTopics implements ClusterTopics {
     private final MetadataCache cluster;
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition of an internal topic as its coordinator uses it, in one leader epoch.
+/// A [CoordinatorLog] backed by a partition of an internal topic, for one leader epoch.
 final class PartitionCoordinatorLog implements CoordinatorLog {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.metadata.PartitionCoordinatorLog");
@@ -65,8 +65,9 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
         return partition.log().logEndOffset();
     }
 
-    /// Nothing once the epoch is over: what another leader commits may have taken the place of what
-    /// was appended here. The leadership is read last, so that it held when the offset was read.
+    /// Returns 0 once the leader epoch has ended, because another leader's committed records may
+    /// have replaced those appended here. Leadership is checked last, which proves that it held
+    /// when the offset was read.
     @Override
     public long highWatermark() {
         long committed = partition.log().highWatermark();
@@ -137,22 +138,18 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
             }
             case LogRead.OutOfRange range ->
                     throw new IOException(
-                            "offset %d of %s is not within [%d, %d]"
-                                    .formatted(
-                                            fromOffset,
-                                            partition.topicPartition(),
-                                            range.logStartOffset(),
-                                            range.logEndOffset()));
+                            "offset %d of %s is out of range [%d, %d]".formatted(fromOffset, partition.topicPartition(), range.logStartOffset(), range.logEndOffset()));
         };
     }
 
-    /// Without effect when another node leads now: its coordinator will come to the same.
+    /// Has no effect if another node now leads the partition; its coordinator will prune the same
+    /// records.
     @Override
     public void deleteBefore(long offset) {
         ErrorCode error = partition.deleteRecordsBefore(offset, _ -> {});
         if (error != ErrorCode.NONE) {
             log.debug(
-                    "{} keeps its records below {}: {}", partition.topicPartition(), offset, error);
+                    "Failed to delete the records of {} below offset {}: {}", partition.topicPartition(), offset, error);
         }
     }
 }

@@ -5,9 +5,9 @@ import dev.odradek.wire.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// Hands out producer ids from blocks that the controller gives to this broker; no id is ever given
-/// twice in a cluster.
-@OwnedBy("its own monitor, not held while asking the controller or telling a waiter")
+/// Allocates producer IDs from blocks that the controller grants to this broker. An ID is never
+/// issued twice in a cluster.
+@OwnedBy("its own monitor, which is not held while calling the controller or a waiter")
 public final class ProducerIds {
     private final Consumer<Consumer<Block>> controller;
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
@@ -15,23 +15,25 @@ public final class ProducerIds {
     private long end;
     private boolean asking;
 
-    /// What the controller answered.
+    /// The controller's response to a block request.
     ///
-    /// @param error why there is no block; otherwise the ids are `[firstId, firstId + count)`
+    /// @param error the error, or NONE if the block contains the IDs `[firstId, firstId + count)`
     public record Block(ErrorCode error, long firstId, int count) {}
 
-    /// Takes an id, or why there is none.
+    /// Receives a producer ID or an error.
     @FunctionalInterface
     public interface Waiter {
         void onProducerId(long producerId, ErrorCode error);
     }
 
-    /// @param controller asks the controller for a block and has the answer told, on any thread
+    /// @param controller requests a block from the controller and passes the response to the
+    ///   callback, on any thread
     public ProducerIds(Consumer<Consumer<Block>> controller) {
         this.controller = controller;
     }
 
-    /// Gives `waiter` the next id, at once or when the controller has answered.
+    /// Passes the next ID to `waiter`, either immediately or when the controller has granted a new
+    /// block.
     public void next(Waiter waiter) {
         long id;
         synchronized (this) {
@@ -68,7 +70,7 @@ public final class ProducerIds {
             if (block.error() == ErrorCode.NONE) {
                 next(waiter);
             } else {
-                // Retriable for every client: the controller may be changing hands.
+                // Every client retries this error. The active controller may be changing.
                 waiter.onProducerId(-1, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
             }
         }

@@ -3,14 +3,15 @@ package dev.odradek.broker.coordinator.cluster;
 import dev.odradek.wire.ErrorCode;
 import java.util.Set;
 
-/// Creates topics because somebody asked for them.
+/// Creates topics automatically when clients request them.
 public interface TopicAutoCreation {
-    /// What a client is told of a topic that does not exist: INVALID_TOPIC_EXCEPTION when it
-    /// cannot, else UNKNOWN_TOPIC_OR_PARTITION, on which clients ask again.
+    /// Returns the error for a topic that does not exist: INVALID_TOPIC_EXCEPTION if the name is
+    /// illegal, otherwise UNKNOWN_TOPIC_OR_PARTITION, which clients retry.
     ErrorCode errorFor(String topic);
 
-    /// Starts to create topics, where this broker does such a thing; answers nobody.
+    /// Starts creating topics if auto-creation is enabled on this broker. The outcome is not
+    /// reported.
     ///
-    /// @param topics names that do not exist
+    /// @param topics the names of topics that do not exist
     void create(Set<String> topics);
 }

@@ -25,15 +25,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/// Topics that are made because somebody needs them: those that clients ask for by name, and the
-/// internal ones. Each is asked of the controller once, until that has answered. Also finds the
-/// coordinators, which live on internal topics.
+/// Creates topics on demand: those that clients request by name, and the internal topics. At most
+/// one request per topic is in flight to the controller. Also locates coordinators, which are the
+/// leaders of internal topic partitions.
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
     private static final RateLimitedLog refusals =
             RateLimitedLog.forFailures(
                     LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
 
-    /// A number of partitions or replicas that the controller's own settings decide.
+    /// The partition count or replication factor that selects the controller's default.
     private static final int BY_CONTROLLER = -1;
 
     private final MetadataCache cluster;
@@ -41,7 +41,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
 
-    /// @param controller asks the controller to create topics
+    /// @param controller sends CreateTopics requests to the controller
     public TopicCreation(
             MetadataCache cluster,
             LiveConfig config,
@@ -73,8 +73,8 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
         }
     }
 
-    /// This broker's numbers hold, not those in the controller's file, as far as this broker's file
-    /// has any. Source: Kafka DefaultAutoTopicCreationManager.
+    /// Returns the definition of an auto-created topic. Defaults that are explicitly set on this
+    /// broker take precedence over the controller's. Source: Kafka DefaultAutoTopicCreationManager.
     private CreatableTopic onFirstUse(String name) {
         BrokerConfig own = config.current();
         Setting<Integer> partitions = LogSettings.NUM_PARTITIONS;
@@ -128,8 +128,7 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             ErrorCode error = ErrorCode.of(result.errorCode());
             if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
                 refusals.warn(
-                        "Topic %s could not be created on first use: %s %s"
-                                .formatted(name, error, result.errorMessage()));
+                        "Auto topic creation failed for %s: %s %s".formatted(name, error, result.errorMessage()));
             }
         }
     }
