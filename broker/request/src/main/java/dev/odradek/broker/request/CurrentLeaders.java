@@ -12,16 +12,16 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads a partition that is not led here, for clients that are told at once instead of having
-/// to ask for metadata (KIP-951).
+/// Looks up the current leader of a partition that this broker does not lead, so that a response
+/// can name it and save the client a metadata request (KIP-951).
 public final class CurrentLeaders {
     private static final Leader UNKNOWN = new Leader(PartitionRegistration.NO_LEADER, -1);
 
     private final MetadataCache cluster;
     private final PartitionLookup lookup;
 
-    /// @param id -1 when nobody leads, or nobody knows
-    /// @param epoch the leader epoch; -1 when nobody knows
+    /// @param id the leader's broker ID, or -1 if there is no leader or it is unknown
+    /// @param epoch the leader epoch, or -1 if unknown
     public record Leader(int id, int epoch) {}
 
     public CurrentLeaders(MetadataCache cluster, PartitionLookup lookup) {
@@ -29,7 +29,8 @@ public final class CurrentLeaders {
         this.lookup = lookup;
     }
 
-    /// What the replica here was told last; without one, what the newest image says.
+    /// Returns the leader known to the local replica or, without a local replica, the leader in the
+    /// latest metadata image.
     public Leader of(Uuid topicId, String topic, int partition, boolean byTopicId) {
         if (lookup.find(topicId, topic, partition, byTopicId)
                 instanceof PartitionLookup.Found(var found)) {
@@ -44,13 +45,14 @@ public final class CurrentLeaders {
                 : new Leader(registration.leader(), registration.leaderEpoch());
     }
 
-    /// Where clients of `listener` reach a broker; empty when it is not there.
+    /// Returns a broker's endpoint for `listener`, or empty if the broker is unknown, is fenced or
+    /// has no such listener.
     public Optional<Endpoint> endpoint(int brokerId, String listener) {
         @Nullable BrokerRegistration broker = cluster.image().broker(brokerId);
         return broker == null || broker.fenced() ? Optional.empty() : broker.endpoint(listener);
     }
 
-    /// The rack of a broker; null when it has none.
+    /// Returns the rack of a broker, or null if it has none.
     public @Nullable String rack(int brokerId) {
         @Nullable BrokerRegistration broker = cluster.image().broker(brokerId);
         return broker == null ? null : broker.rack();

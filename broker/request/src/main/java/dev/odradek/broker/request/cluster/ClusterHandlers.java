@@ -10,8 +10,8 @@ import dev.odradek.broker.security.assembly.NodePrincipals;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The handlers that every node has for the cluster itself: the metadata quorum, forwarded
-/// requests, and the description of the cluster.
+/// The cluster-level handlers that every node has: the metadata quorum, forwarded requests, and
+/// DescribeCluster.
 public record ClusterHandlers(
         NodeContext node, ControllerChannels controller, NodePrincipals principals)
         implements NodePart {

@@ -19,12 +19,12 @@ import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// DescribeCluster: the nodes that are reached through the listener it came in by; brokers on a
-/// broker's, controllers on a controller's (KIP-919).
+/// Handles DescribeCluster. It lists the nodes reachable through the request's listener: brokers on
+/// a broker listener, and controllers on a controller listener (KIP-919).
 ///
-/// While no controller is active, those who ask a controller get an error that they ask again
-/// after. Apache Kafka names none; its admin client keeps that answer for minutes, and what it was
-/// to send to the active controller times out.
+/// While there is no active controller, a controller responds with a retriable error. Apache Kafka
+/// instead responds without a controller ID; its admin client caches that response for minutes, and
+/// requests for the active controller time out.
 public final class DescribeClusterHandler
         implements RequestHandler<DescribeClusterRequest, DescribeClusterResponse> {
     private static final byte BROKERS = 1;
@@ -34,7 +34,7 @@ public final class DescribeClusterHandler
     private final Supplier<ClusterImage> image;
     private final IntSupplier quorumLeader;
 
-    /// @param quorumLeader id of the active controller, -1 while it is unknown
+    /// @param quorumLeader supplies the ID of the active controller, or -1 while it is unknown
     public DescribeClusterHandler(
             String clusterId, Supplier<ClusterImage> image, IntSupplier quorumLeader) {
         this.clusterId = clusterId;
@@ -83,7 +83,7 @@ public final class DescribeClusterHandler
         int leader = isController ? quorumLeader.getAsInt() : anyBroker(now);
         boolean isListed = response.brokers().stream().anyMatch(node -> node.brokerId() == leader);
         if (isController && !isListed) {
-            reply.send(refusal(ErrorCode.LEADER_NOT_AVAILABLE, "No controller is active now."));
+            reply.send(refusal(ErrorCode.LEADER_NOT_AVAILABLE, "There is currently no active controller."));
             return;
         }
         response.controllerId(isListed ? leader : -1);
@@ -153,7 +153,7 @@ public final class DescribeClusterHandler
                 .rack(null);
     }
 
-    /// Clients send what is for the controller to any broker that is alive.
+    /// Returns any unfenced broker, to which clients can send requests meant for the controller.
     private static int anyBroker(ClusterImage image) {
         return image.brokers().values().stream()
                 .filter(b -> !b.fenced())

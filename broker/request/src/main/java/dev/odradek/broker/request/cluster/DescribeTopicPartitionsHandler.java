@@ -26,15 +26,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeTopicPartitions: topics in order of name, a page at a time, with their eligible leader
-/// replicas (KIP-966).
+/// Handles DescribeTopicPartitions: returns topics in name order, one page at a time, with their
+/// eligible leader replicas (KIP-966).
 public final class DescribeTopicPartitionsHandler
         implements RequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> {
     private final MetadataCache cluster;
     private final TopicAutoCreation names;
     private final int partitionsMax;
 
-    /// @param partitionsMax partitions in one answer at most (`max.request.partition.size.limit`)
+    /// @param partitionsMax the maximum number of partitions per response
+    ///   (`max.request.partition.size.limit`)
     public DescribeTopicPartitionsHandler(
             MetadataCache cluster, TopicAutoCreation names, int partitionsMax) {
         this.cluster = cluster;

@@ -14,7 +14,7 @@ import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Completes the handlers of all other parts, and installs them in the node's dispatcher.
+/// Completes the handlers of all other parts and installs them in the node's dispatcher.
 public final class DispatchPart implements NodePart {
     private final NodeContext node;
     private final ControllerChannels controller;
@@ -27,8 +27,8 @@ public final class DispatchPart implements NodePart {
                 new LargeResponses(node.tasks(), node.threads().handlerWork(), node.clock());
     }
 
-    /// Adds forwarding for each API of the controller that no part serves, and ApiVersions, which
-    /// advertises the result.
+    /// Adds a forwarding handler for each controller API that no part serves, and the ApiVersions
+    /// handler, which advertises the resulting set.
     public List<RequestHandler<?, ?>> complete(List<RequestHandler<?, ?>> ofParts) {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(ofParts);
         handlers.addAll(ControllerHandlers.of(ofParts, controller.settled(), controller.active()));
@@ -47,13 +47,13 @@ public final class DispatchPart implements NodePart {
         image.features()
                 .finalizedLevels()
                 .forEach((name, level) -> finalized.add(new FeatureView.Finalized(name, level)));
-        // The quorum keeps this one, not the image.
+        // kraft.version is stored by the quorum, not in the metadata image.
         short kraftVersion = node.metadata().quorum().kraftVersion();
         finalized.add(new FeatureView.Finalized(NodeRegistrations.KRAFT_VERSION, kraftVersion));
         return new FeatureView(supported, finalized, image.provenance().offset());
     }
 
-    /// Call once, before the first connection is served.
+    /// Installs the handlers. Must be called once, before the first connection is served.
     public void install(List<RequestHandler<?, ?>> handlers, RequestQuotas quotas) {
         node.dispatcher().install(handlers, quotas, largeResponses);
     }

@@ -29,9 +29,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Metadata: brokers, topics and who leads them, as reached through the listener that was asked. A
-/// topic that is asked for by name and does not exist is created, where the broker and the client
-/// both allow it.
+/// Handles Metadata: returns brokers, topics and partition leaders, with the endpoints of the
+/// request's listener. A missing topic that is requested by name is auto-created if both the broker
+/// and the client allow it.
 public final class MetadataHandler implements RequestHandler<MetadataRequest, MetadataResponse> {
     private static final int EMPTY_IS_ALL_UNTIL = 0;
     private static final int FIRST_VERSION_WITHOUT_LISTENER = 6;
@@ -127,14 +127,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
                                     .port(endpoint.get().port())
                                     .rack(broker.rack()));
             if (controllerId < 0) {
-                // Any broker will do: it forwards to the controller.
+                // Any broker can stand in for the controller, because it forwards the requests.
                 controllerId = broker.id();
             }
         }
         response.controllerId(controllerId);
     }
 
-    /// Versions 10 and 11 have a field for topic ids, and do not serve them (KIP-516).
+    /// Returns whether the request uses topic IDs before version 12. Versions 10 and 11 have the
+    /// field but do not support it (KIP-516).
     private static boolean namesByIdTooEarly(MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = request.topics();
         if (topics == null || version >= FIRST_VERSION_BY_ID) {
@@ -165,14 +166,14 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
         return response;
     }
 
-    /// Null if the request is for all topics.
+    /// Returns the requested topics, or null if the request is for all topics.
     private static @Nullable List<MetadataRequestTopic> named(
             MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = request.topics();
         return topics != null && topics.isEmpty() && version <= EMPTY_IS_ALL_UNTIL ? null : topics;
     }
 
-    /// Each topic once, however often it is named.
+    /// Returns the topics to describe, without duplicates.
     private static Collection<MetadataRequestTopic> asked(
             ClusterImage image, MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = named(request, version);

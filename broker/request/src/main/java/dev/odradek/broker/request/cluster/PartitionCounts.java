@@ -5,12 +5,13 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// Estimates the entries of a response that describes topics, at a cost that does not grow with the
-/// cluster.
+/// Estimates the number of entries in a response that describes topics, at a cost that does not
+/// grow with the cluster.
 final class PartitionCounts {
     private PartitionCounts() {}
 
-    /// Exact unless the topics alone make the response large.
+    /// Returns the total partition count. It is extrapolated if the number of topics alone makes
+    /// the response large.
     static long ofAll(ClusterImage image) {
         long partitions = 0;
         int topics = 0;
@@ -23,7 +24,7 @@ final class PartitionCounts {
         return partitions;
     }
 
-    /// An unknown topic takes one entry.
+    /// Returns the number of entries for a topic. An unknown topic takes one entry.
     static int of(@Nullable TopicImage topic) {
         return topic == null ? 1 : Math.max(1, topic.partitions().size());
     }

@@ -6,12 +6,11 @@ import dev.odradek.metadata.PartitionRegistration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What can be said of a partition's replicas from the registrations of their brokers.
+/// Derives the status of a partition's replicas from the registrations of their brokers.
 final class PartitionHealth {
     private PartitionHealth() {}
 
-    /// Replicas that serve nothing: their broker is fenced or unknown, or their log directory is
-    /// not online.
+    /// Returns the replicas whose broker is fenced or unknown, or whose log directory is offline.
     static List<Integer> offlineReplicas(ClusterImage image, PartitionRegistration partition) {
         List<Integer> offline = new ArrayList<>();
         for (int replica : partition.replicas()) {

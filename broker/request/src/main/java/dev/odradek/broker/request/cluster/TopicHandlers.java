@@ -8,7 +8,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import java.util.List;
 
-/// The handlers with which a broker describes topics.
+/// The broker's handlers that describe topics.
 public record TopicHandlers(NodeContext node, TopicCreation creation) implements NodePart {
 
     @Override

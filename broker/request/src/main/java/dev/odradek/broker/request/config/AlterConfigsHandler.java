@@ -24,14 +24,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// AlterConfigs: replaces all configs of resources. What this broker refuses is answered here, the
-/// rest by the controller; the answer keeps the order of the request.
+/// Handles AlterConfigs, which replaces all configs of a resource. Resources that fail this
+/// broker's validation are rejected here, and the rest are forwarded to the controller. The
+/// response is in request order.
 public final class AlterConfigsHandler
         implements RequestHandler<AlterConfigsRequest, AlterConfigsResponse> {
     private final ConfigRequestChecks checks;
     private final ControllerChannel controller;
 
-    /// @param node the configuration of this node that holds right now
+    /// @param node supplies the current config of this node
     public AlterConfigsHandler(
             Supplier<BrokerConfig> node,
             Supplier<ClusterImage> image,
@@ -101,7 +102,7 @@ public final class AlterConfigsHandler
         return checks.check(resource.resourceType(), resource.resourceName(), asked, true);
     }
 
-    /// The controller answers what it was passed in the order of the request.
+    /// Merges the local errors with the controller's results, which are in request order.
     private static AlterConfigsResponse merge(
             AlterConfigsRequest request, List<ApiError> refused, AlterConfigsResponse answer) {
         var answered = new ArrayDeque<>(answer.responses());

@@ -14,11 +14,11 @@ import dev.odradek.wire.message.AlterConfigsRequest;
 import dev.odradek.wire.message.IncrementalAlterConfigsRequest;
 import org.slf4j.LoggerFactory;
 
-/// Moves changes of broker settings off the event loop. Their validation reads key stores and
+/// Moves changes to broker settings off the event loop. Their validation reads key stores and
 /// queries config providers, which may block.
 ///
-/// @param handler of AlterConfigs or IncrementalAlterConfigs
-/// @param worker has one thread, so that these changes keep their order
+/// @param handler the handler of AlterConfigs or IncrementalAlterConfigs
+/// @param worker a single-threaded pool, so that these changes stay in order
 public record BrokerConfigChangeHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, WorkerPool worker) implements HandlerBefore<Q, R> {
     private static final BugLog bugs =

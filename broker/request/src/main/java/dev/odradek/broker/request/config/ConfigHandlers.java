@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The handlers that list, describe and alter configurations, and the thread that validates changes
-/// of broker settings.
+/// The handlers that list, describe and alter configs, and the thread that validates changes to
+/// broker settings.
 public final class ConfigHandlers implements NodePart {
     private final NodeContext node;
     private final ControllerChannel controller;

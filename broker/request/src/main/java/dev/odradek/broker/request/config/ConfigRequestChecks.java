@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a broker checks of a change of configs before it passes it on: that each key comes once and
-/// has a value, and everything about its own settings, which the controller cannot judge. Source:
-/// Kafka ConfigAdminManager.preprocess.
+/// The validation that a broker performs before it forwards a config change: each key must appear
+/// once and have a value. The broker also fully validates its own settings, which the controller
+/// cannot. Source: Kafka ConfigAdminManager.preprocess.
 final class ConfigRequestChecks {
     private final Supplier<BrokerConfig> node;
     private final Supplier<ClusterImage> image;
@@ -29,9 +29,9 @@ final class ConfigRequestChecks {
         this.image = image;
     }
 
-    /// One change of one key.
+    /// A requested change to one key.
     ///
-    /// @param operation Kafka's number; SET for AlterConfigs
+    /// @param operation the operation's protocol code; SET for AlterConfigs
     record Asked(String name, byte operation, @Nullable String value) {}
 
     static ApiError twice() {
@@ -42,7 +42,7 @@ final class ConfigRequestChecks {
         return new ApiError(ErrorCode.INVALID_REQUEST, message);
     }
 
-    /// @param replaces all other configs of the resource are to go
+    /// @param replaces whether all other configs of the resource are deleted
     ApiError check(byte type, String name, List<Asked> asked, boolean replaces) {
         var names = new HashSet<String>();
         var withoutValue = new ArrayList<String>();

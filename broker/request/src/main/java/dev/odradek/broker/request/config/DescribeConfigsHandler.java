@@ -26,18 +26,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// DescribeConfigs: what holds for topics, this node and its loggers, groups and client metrics
-/// subscriptions, and why. Source: Kafka ConfigHelper.
+/// Handles DescribeConfigs: returns the effective values, and their sources, for topics, this node
+/// and its loggers, groups and client metrics subscriptions. Source: Kafka ConfigHelper.
 public final class DescribeConfigsHandler
         implements RequestHandler<DescribeConfigsRequest, DescribeConfigsResponse> {
-    /// About the number of topic settings.
+    /// Approximately the number of topic configs.
     private static final int SETTINGS_PER_RESOURCE = 40;
 
     private final Supplier<BrokerConfig> node;
     private final Supplier<ClusterImage> image;
     private final LoggerLevels loggers;
 
-    /// @param node the configuration of this node that holds right now
+    /// @param node supplies the current config of this node
     public DescribeConfigsHandler(
             Supplier<BrokerConfig> node, Supplier<ClusterImage> image, LoggerLevels loggers) {
         this.node = node;

@@ -26,16 +26,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// IncrementalAlterConfigs: sets, deletes, appends to and subtracts from single configs. What this
-/// node refuses, and levels of its loggers, are answered here, the rest by the controller; the
-/// answer keeps the order of the request.
+/// Handles IncrementalAlterConfigs, which sets, deletes, appends to and subtracts from individual
+/// configs. This node handles its own logger levels and rejects resources that fail its validation,
+/// and forwards the rest to the controller. The response is in request order.
 public final class IncrementalAlterConfigsHandler
         implements RequestHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
     private final ConfigRequestChecks checks;
     private final LoggerChanges loggers;
     private final ControllerChannel controller;
 
-    /// @param node the configuration of this node that holds right now
+    /// @param node supplies the current config of this node
     public IncrementalAlterConfigsHandler(
             Supplier<BrokerConfig> node,
             Supplier<ClusterImage> image,
@@ -88,8 +88,8 @@ public final class IncrementalAlterConfigsHandler
                 api(), context, rest, answer -> reply.send(merge(request, answered, answer)));
     }
 
-    /// What this node answers by itself; empty where the controller is to answer. Of what comes to
-    /// a controller's listener that is the loggers alone.
+    /// Returns this node's own result for a resource, or empty if the resource must be forwarded to
+    /// the controller. On a controller listener, only logger changes are handled here.
     private Optional<ApiError> answer(
             ListenerRole role,
             AlterConfigsResource resource,
@@ -119,7 +119,7 @@ public final class IncrementalAlterConfigsHandler
         return checks.check(resource.resourceType(), resource.resourceName(), asked, false);
     }
 
-    /// The controller answers what it was passed in the order of the request.
+    /// Merges the local results with the controller's, which are in request order.
     private static IncrementalAlterConfigsResponse merge(
             IncrementalAlterConfigsRequest request,
             List<Optional<ApiError>> answered,

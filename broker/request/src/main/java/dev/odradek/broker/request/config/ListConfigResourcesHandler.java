@@ -14,8 +14,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// ListConfigResources: what has, or can have, dynamic configs (KIP-1142). Version 0 is about
-/// client metrics subscriptions alone.
+/// Handles ListConfigResources, which lists the resources that have or can have dynamic configs
+/// (KIP-1142). Version 0 covers only client metrics subscriptions.
 public final class ListConfigResourcesHandler
         implements RequestHandler<ListConfigResourcesRequest, ListConfigResourcesResponse> {
     private static final List<ConfigResource.Type> ALL =

@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes levels of this node's loggers as an administrator asks for it; all that one request asks
-/// for, or nothing. Source: KIP-412, Kafka RuntimeLoggerManager.
+/// Changes the levels of this node's loggers on an administrator's request. The changes of one
+/// resource are applied together or not at all. Source: KIP-412, Kafka RuntimeLoggerManager.
 final class LoggerChanges {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.request.LoggerChanges");
@@ -65,10 +65,7 @@ final class LoggerChanges {
         if (!names.contains(logger)) {
             return new ApiError(
                     ErrorCode.INVALID_CONFIG,
-                    "Logger "
-                            + logger
-                            + " does not exist! Describe the loggers of this node to see their"
-                            + " names; its own begin with dev.odradek");
+                    "Logger " + logger + " does not exist! Describe the loggers of this node to list their" + " names; the server's own loggers start with dev.odradek");
         }
         if (operation == Operation.DELETE) {
             return logger.equals(LoggerLevels.ROOT)
@@ -91,9 +88,7 @@ final class LoggerChanges {
         boolean isSet = change.configOperation() == Operation.SET.ordinal();
         loggers.set(change.name(), isSet ? change.value() : null);
         log.warn(
-                "The log level of {} is now {}",
-                change.name(),
-                isSet ? change.value() : "that of the start");
+                "Updated the log level of {} to {}", change.name(), isSet ? change.value() : "its startup level");
     }
 
     private static ApiError invalid(String message) {

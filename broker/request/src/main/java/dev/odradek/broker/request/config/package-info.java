@@ -1,4 +1,4 @@
-/// Handlers that describe and alter configurations and logger levels.
+/// Handlers that describe and alter configs and logger levels.
 @NullMarked
 package dev.odradek.broker.request.config;
 

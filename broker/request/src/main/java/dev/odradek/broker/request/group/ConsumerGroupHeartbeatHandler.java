@@ -14,15 +14,16 @@ import dev.odradek.wire.message.ConsumerGroupHeartbeatResponse;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// A member of a consumer group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-848.
+/// Handles ConsumerGroupHeartbeat, with which a member of a consumer group joins, reports its state
+/// or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-848.
 public final class ConsumerGroupHeartbeatHandler
         implements RequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
     private final List<Assignor> assignors;
     private final BooleanSupplier isServed;
 
-    /// @param assignors that members may choose
-    /// @param isServed whether this cluster has consumer groups now
+    /// @param assignors the assignors that members may choose
+    /// @param isServed whether consumer groups are currently enabled in the cluster
     public ConsumerGroupHeartbeatHandler(
             CoordinatorRuntime<?> groups, List<Assignor> assignors, BooleanSupplier isServed) {
         this.groups = groups;

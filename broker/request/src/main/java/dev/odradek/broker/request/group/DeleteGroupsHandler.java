@@ -10,7 +10,7 @@ import dev.odradek.wire.message.DeleteGroupsRequest;
 import dev.odradek.wire.message.DeleteGroupsResponse;
 import java.util.LinkedHashSet;
 
-/// Deletes groups without members, and what they have committed.
+/// Handles DeleteGroups, which deletes empty groups and their committed offsets.
 public final class DeleteGroupsHandler
         implements RequestHandler<DeleteGroupsRequest, DeleteGroupsResponse> {
     private final CoordinatorRuntime<?> groups;

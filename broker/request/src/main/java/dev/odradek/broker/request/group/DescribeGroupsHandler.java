@@ -11,7 +11,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeGroupsRequest;
 import dev.odradek.wire.message.DescribeGroupsResponse;
 
-/// Describes classic groups and their members.
+/// Handles DescribeGroups, which describes classic groups and their members.
 public final class DescribeGroupsHandler
         implements RequestHandler<DescribeGroupsRequest, DescribeGroupsResponse> {
     private final CoordinatorRuntime<?> groups;

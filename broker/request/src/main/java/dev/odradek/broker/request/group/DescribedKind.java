@@ -14,13 +14,13 @@ import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
-/// Where the messages that describe one kind of groups have what all of them have.
+/// Accessors for the common fields of the describe request and response of one group type.
 ///
-/// @param ids of the groups that are asked for
-/// @param request for these ids
-/// @param wantsOperations whether the client asks what it may do
-/// @param refused a group with this error
-/// @param operations sets what the client may do
+/// @param ids returns the requested group IDs
+/// @param request builds a request for the given IDs
+/// @param wantsOperations whether the client requests its authorized operations
+/// @param refused builds a described group with the given error code
+/// @param operations sets the authorized operations of a described group
 public record DescribedKind<Q extends Message, R extends Message, G>(
         Api<Q, R> api,
         Function<Q, List<String>> ids,

@@ -16,8 +16,9 @@ import dev.odradek.wire.message.FindCoordinatorResponse;
 import dev.odradek.wire.message.FindCoordinatorResponse.Coordinator;
 import java.util.List;
 
-/// Tells which broker coordinates a group, a transactional id or a share partition: the leader of
-/// the internal topic's partition that it lives in. One key before version 4, any number since.
+/// Handles FindCoordinator. The coordinator of a group, transactional ID or share partition is the
+/// leader of the internal topic partition that the key maps to. Requests have a single key before
+/// version 4, and any number from then on.
 public final class FindCoordinatorHandler
         implements RequestHandler<FindCoordinatorRequest, FindCoordinatorResponse> {
     private static final int MANY_KEYS_SINCE = 4;
@@ -34,7 +35,7 @@ public final class FindCoordinatorHandler
         }
     }
 
-    /// @param coordinators those that are served
+    /// @param coordinators the coordinators of the supported types
     public FindCoordinatorHandler(
             List<CoordinatorRuntime<?>> coordinators, CoordinatorDirectory directory) {
         this.coordinators = List.copyOf(coordinators);

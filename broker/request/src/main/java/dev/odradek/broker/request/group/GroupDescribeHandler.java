@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Describes groups of one kind with their members: those of the classic protocol apart, each kind
-/// has messages of its own. Source: Kafka 4.3.1 KafkaApis.
+/// Describes consumer, share or streams groups and their members. Each of these types has its own
+/// request and response. Source: Kafka 4.3.1 KafkaApis.
 ///
-/// @param <G> a group in the answer
+/// @param <G> the type of a group in the response
 public final class GroupDescribeHandler<Q extends Message, R extends Message, G>
         implements RequestHandler<Q, R> {
     private final CoordinatorRuntime<?> groups;
     private final BooleanSupplier isServed;
     private final DescribedKind<Q, R, G> kind;
 
-    /// @param isServed whether this cluster has such groups now
+    /// @param isServed whether this group type is currently enabled in the cluster
     public GroupDescribeHandler(
             CoordinatorRuntime<?> groups, BooleanSupplier isServed, DescribedKind<Q, R, G> kind) {
         this.groups = groups;

@@ -42,7 +42,8 @@ public record GroupHandlers(NodeContext node, CoordinatorsPart coordinators) imp
                 new GroupDescribeHandler<>(groups, hasStreamsGroups, DescribedKind.STREAMS));
     }
 
-    /// Whether both this broker and the cluster currently support groups of a type.
+    /// Returns a check of whether both this broker and the cluster currently support groups of a
+    /// type.
     private BooleanSupplier isEnabled(GroupType type, Feature feature) {
         List<String> protocols =
                 node.config().get(GroupSettings.GROUP_COORDINATOR_REBALANCE_PROTOCOLS);

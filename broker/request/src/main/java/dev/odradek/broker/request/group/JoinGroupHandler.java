@@ -9,7 +9,7 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.JoinGroupRequest;
 import dev.odradek.wire.message.JoinGroupResponse;
 
-/// A member comes into its group, or back into it for the next generation.
+/// Handles JoinGroup, with which a member joins its group or rejoins it for the next generation.
 public final class JoinGroupHandler implements RequestHandler<JoinGroupRequest, JoinGroupResponse> {
     private static final int NULL_PROTOCOL_SINCE = 7;
 
@@ -34,7 +34,7 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequest, 
                 response -> reply.send(fit(response, context.apiVersion())));
     }
 
-    /// No protocol is null since version 7, and empty before.
+    /// Adapts an absent protocol name to the version: null from version 7 on, and empty before.
     private static JoinGroupResponse fit(JoinGroupResponse response, int version) {
         String protocol = response.protocolName();
         if (version >= NULL_PROTOCOL_SINCE) {

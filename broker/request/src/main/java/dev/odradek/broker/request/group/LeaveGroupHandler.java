@@ -10,7 +10,7 @@ import dev.odradek.wire.message.LeaveGroupRequest;
 import dev.odradek.wire.message.LeaveGroupResponse;
 import java.util.List;
 
-/// Members leave their group; before version 3 one at a time.
+/// Handles LeaveGroup. Before version 3, a request names a single member.
 public final class LeaveGroupHandler
         implements RequestHandler<LeaveGroupRequest, LeaveGroupResponse> {
     private static final int MANY_MEMBERS_SINCE = 3;
@@ -41,7 +41,7 @@ public final class LeaveGroupHandler
         }
     }
 
-    /// The one member's error is the response's.
+    /// Converts to a single-member response, whose top-level error is the member's error.
     private static LeaveGroupResponse single(LeaveGroupResponse response) {
         short code =
                 response.members().isEmpty()

@@ -11,7 +11,7 @@ import dev.odradek.wire.message.ListGroupsRequest;
 import dev.odradek.wire.message.ListGroupsResponse;
 import java.util.List;
 
-/// Lists the groups that this node coordinates.
+/// Handles ListGroups, which lists the groups that this node coordinates.
 public final class ListGroupsHandler
         implements RequestHandler<ListGroupsRequest, ListGroupsResponse> {
     private final CoordinatorRuntime<?> groups;
@@ -38,8 +38,8 @@ public final class ListGroupsHandler
                                 () -> reply.send(merge(listed))));
     }
 
-    /// While one of the partitions is loaded nothing is listed; one that has just moved is listed
-    /// elsewhere.
+    /// Merges the responses of the shards. If any shard is loading, the whole request fails. A
+    /// shard that has just moved is skipped, because its new coordinator lists its groups.
     private static ListGroupsResponse merge(List<ListGroupsResponse> listed) {
         var response = new ListGroupsResponse();
         for (ListGroupsResponse part : listed) {

@@ -18,8 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets, for partitions that exist. Source: Kafka 4.3.1 KafkaApis; KIP-848 (topic ids
-/// since version 10).
+/// Handles OffsetCommit, passing only existing partitions to the coordinator. Source: Kafka 4.3.1
+/// KafkaApis; KIP-848 (topic IDs since version 10).
 public final class OffsetCommitHandler
         implements RequestHandler<OffsetCommitRequest, OffsetCommitResponse> {
     private static final int TOPIC_IDS_SINCE = 10;
@@ -68,8 +68,8 @@ public final class OffsetCommitHandler
         }
     }
 
-    /// The topic with name and id, and those of its partitions that exist; the others are put into
-    /// the response.
+    /// Returns the topic with both name and ID, and only its existing partitions. Errors for the
+    /// other partitions are added to `response`.
     private OffsetCommitRequestTopic resolve(
             RequestContext context,
             OffsetCommitRequestTopic topic,
@@ -106,7 +106,7 @@ public final class OffsetCommitHandler
         return context.mayResolve(topicId) ? topics.nameOf(topicId) : null;
     }
 
-    /// Each topic once, with all of its partitions.
+    /// Merges both responses so that each topic appears once, with all of its partitions.
     private static OffsetCommitResponse merge(
             OffsetCommitResponse missing, OffsetCommitResponse committed, boolean byId) {
         if (missing.topics().isEmpty()) {

@@ -14,7 +14,8 @@ import dev.odradek.wire.message.OffsetDeleteResponse;
 import dev.odradek.wire.message.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 import dev.odradek.wire.message.OffsetDeleteResponse.OffsetDeleteResponseTopic;
 
-/// Deletes committed offsets of topics that no member of the group reads.
+/// Handles OffsetDelete, which deletes the committed offsets of topics that no member of the group
+/// subscribes to.
 public final class OffsetDeleteHandler
         implements RequestHandler<OffsetDeleteRequest, OffsetDeleteResponse> {
     private final CoordinatorRuntime<?> groups;
@@ -63,7 +64,8 @@ public final class OffsetDeleteHandler
                 Apis.OFFSET_DELETE, context, known, deleted -> reply.send(merge(missing, deleted)));
     }
 
-    /// Each topic once, with all of its partitions; nothing but the error when the group has one.
+    /// Merges both responses so that each topic appears once. A group-level error is returned
+    /// alone.
     private static OffsetDeleteResponse merge(
             OffsetDeleteResponse missing, OffsetDeleteResponse deleted) {
         if (deleted.errorCode() != ErrorCode.NONE.code()) {

@@ -18,8 +18,8 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Tells what groups have committed: one group before version 8, any number since. Source: Kafka
-/// 4.3.1 KafkaApis; KIP-709 (many groups), KIP-848 (topic ids since version 10).
+/// Handles OffsetFetch. Requests name a single group before version 8, and any number from then on.
+/// Source: Kafka 4.3.1 KafkaApis; KIP-709 (multiple groups), KIP-848 (topic IDs since version 10).
 public final class OffsetFetchHandler
         implements RequestHandler<OffsetFetchRequest, OffsetFetchResponse> {
     private static final int MANY_GROUPS_SINCE = 8;
@@ -82,8 +82,8 @@ public final class OffsetFetchHandler
                 .toList();
     }
 
-    /// Gives names to the group's topics. Those that have none leave the request, and are returned
-    /// as the response has them.
+    /// Resolves the topic IDs of a group to names. Unknown topics are removed from the request and
+    /// returned as error entries for the response.
     private List<OffsetFetchResponseTopics> takeUnknown(
             RequestContext context, OffsetFetchRequestGroup group) {
         List<OffsetFetchRequestTopics> asked = group.topics();
@@ -114,7 +114,8 @@ public final class OffsetFetchHandler
         return unknown;
     }
 
-    /// Gives ids to topics of a whole group; those that are no more cannot be told of.
+    /// Fills in the topic IDs of a response for all topics, and drops the topics that no longer
+    /// exist.
     private void identify(OffsetFetchResponseGroup response) {
         response.topics()
                 .removeIf(topic -> {

@@ -8,11 +8,12 @@ import dev.odradek.wire.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import java.util.ArrayList;
 import java.util.List;
 
-/// OffsetFetch of one group, as it is before version 8.
+/// Converts between the single-group OffsetFetch format before version 8 and the multi-group
+/// format.
 final class OffsetFetchVersions {
     private OffsetFetchVersions() {}
 
-    /// The same request as later versions have it.
+    /// Converts a request to the multi-group format.
     static OffsetFetchRequest modern(OffsetFetchRequest request) {
         var group = new OffsetFetchRequestGroup().groupId(request.groupId());
         var asked = request.topics();
@@ -33,7 +34,7 @@ final class OffsetFetchVersions {
                 .groups(List.of(group));
     }
 
-    /// The response to a request that was [#modern].
+    /// Converts the response to a request from [#modern] back to the single-group format.
     static OffsetFetchResponse old(OffsetFetchResponse modern) {
         OffsetFetchResponseGroup group = modern.groups().getFirst();
         var response = new OffsetFetchResponse().errorCode(group.errorCode());

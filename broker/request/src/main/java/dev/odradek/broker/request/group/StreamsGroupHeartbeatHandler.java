@@ -18,13 +18,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a streams group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-1071.
+/// Handles StreamsGroupHeartbeat, with which a member of a streams group joins, reports its state
+/// or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-1071.
 public final class StreamsGroupHeartbeatHandler
         implements RequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
     private final BooleanSupplier isServed;
 
-    /// @param isServed whether this cluster has streams groups now
+    /// @param isServed whether streams groups are currently enabled in the cluster
     public StreamsGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
         this.groups = groups;
         this.isServed = isServed;
@@ -55,7 +56,7 @@ public final class StreamsGroupHeartbeatHandler
         }
     }
 
-    /// @return null when the topology has only topics that it may have
+    /// @return the error response, or null if all topics of the topology are permitted
     private static @Nullable StreamsGroupHeartbeatResponse checkTopics(
             StreamsGroupHeartbeatRequest request) {
         List<String> prohibited = new ArrayList<>();

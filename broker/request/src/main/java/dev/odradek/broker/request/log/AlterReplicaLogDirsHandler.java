@@ -21,12 +21,12 @@ import dev.odradek.wire.message.Apis;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// AlterReplicaLogDirs: has replicas of this broker move to other log directories. Source: KIP-113,
-/// Kafka 4.3.1 ReplicaManager.alterReplicaLogDirs.
+/// Handles AlterReplicaLogDirs, which moves this broker's replicas to other log directories.
+/// Source: KIP-113, Kafka 4.3.1 ReplicaManager.alterReplicaLogDirs.
 public final class AlterReplicaLogDirsHandler
         implements RequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> {
     private static final int NAME_CHARS_MAX = 255;
-    // A dot, 32 hexadecimal digits and "-future", as the copy's directory is called.
+    // The suffix of a future replica's directory name: a dot, 32 hexadecimal digits and "-future".
     private static final int NAME_CHARS_ADDED = 1 + 32 + "-future".length();
 
     private final LogMoves moves;
@@ -53,7 +53,7 @@ public final class AlterReplicaLogDirsHandler
     }
 
     private AlterReplicaLogDirsResponse answer(AlterReplicaLogDirsRequest request) {
-        // Of several directories for one partition the last one counts.
+        // If a partition is listed under several directories, the last one wins.
         Map<TopicPartition, String> wanted = new LinkedHashMap<>();
         for (AlterReplicaLogDir dir : request.dirs()) {
             for (AlterReplicaLogDirTopic topic : dir.topics()) {

@@ -22,11 +22,11 @@ import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsPartitionResu
 import dev.odradek.wire.message.DeleteRecordsResponse.DeleteRecordsTopicResult;
 import org.slf4j.LoggerFactory;
 
-/// DeleteRecords: moves log start offsets up, and answers once no replica that is alive has the
-/// records, or time is up.
+/// Handles DeleteRecords, which advances log start offsets. It responds once all live replicas have
+/// deleted the records, or on timeout.
 public final class DeleteRecordsHandler
         implements RequestHandler<DeleteRecordsRequest, DeleteRecordsResponse> {
-    /// Stands for the high watermark.
+    /// The offset that stands for the high watermark.
     private static final long ALL = -1;
 
     private static final BugLog bugs =

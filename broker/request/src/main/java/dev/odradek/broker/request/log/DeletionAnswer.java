@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The answer to one DeleteRecords request, given when all replicas have deleted, or time is up.
-@OwnedBy("the event loop of the connection; until all is started, workers add to the queue")
+/// The response to one DeleteRecords request. It is sent when all replicas have deleted the
+/// records, or on timeout.
+@OwnedBy("the connection's event loop; workers add to the queue until all deletions have started")
 final class DeletionAnswer {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.request.DeletionAnswer");
@@ -29,7 +30,7 @@ final class DeletionAnswer {
     private final List<Waiting> waiting = new ArrayList<>();
     private @Nullable DeleteRecordsResponse response;
     private @Nullable ScheduledTask timer;
-    // How many partitions are waited for in the beginning.
+    // The initial number of partitions that are waited for.
     private int awaited;
 
     DeletionAnswer(RequestContext context, Reply<DeleteRecordsResponse> reply) {
@@ -37,7 +38,7 @@ final class DeletionAnswer {
         this.reply = reply;
     }
 
-    /// A partition whose followers may have yet to delete.
+    /// A partition whose followers may not have deleted the records yet.
     private final class Waiting implements CommitWaiter {
         private final Partition partition;
         private final DeleteRecordsPartitionResult result;
@@ -54,9 +55,9 @@ final class DeletionAnswer {
         }
     }
 
-    /// Deletes the records of a partition below `offset`; on the worker.
+    /// Deletes the records of a partition below `offset`. Called on a worker thread.
     ///
-    /// @return `result`, to which an error is added now, or later what came of it
+    /// @return `result`, which receives an error now or the outcome later
     DeleteRecordsPartitionResult delete(
             Partition partition, long offset, DeleteRecordsPartitionResult result) {
         var waiter = new Waiting(partition, result);
@@ -68,7 +69,7 @@ final class DeletionAnswer {
         return result;
     }
 
-    /// Every partition was tried; called once, after the last job.
+    /// Called once, after the deletion has been attempted for every partition.
     void allStarted(DeleteRecordsResponse all, int timeoutMs) {
         run(() -> {
             response = all;
@@ -85,7 +86,7 @@ final class DeletionAnswer {
 
     private void run(Runnable task) {
         if (!context.loop().tryExecute(task)) {
-            log.debug("{} has ended with its loop", context.connection());
+            log.debug("Dropped a DeleteRecords response for {} because its event loop has shut" + " down", context.connection());
         }
     }
 

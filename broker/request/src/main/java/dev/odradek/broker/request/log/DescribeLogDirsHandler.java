@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeLogDirs: what lies in each log directory, and how much room there is.
+/// Handles DescribeLogDirs, which reports the replicas and the disk space of each log directory.
 public final class DescribeLogDirsHandler
         implements RequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> {
     private final LogDirectories logs;
@@ -96,7 +96,8 @@ public final class DescribeLogDirsHandler
         }
     }
 
-    /// Those of them that have a log here, so that a request cannot make the set large.
+    /// Returns only the partitions that have a log on this broker, so that a request cannot make
+    /// the set large.
     private Set<TopicPartition> known(List<DescribableLogDirTopic> topics) {
         var known = new LinkedHashSet<TopicPartition>();
         for (DescribableLogDirTopic topic : topics) {

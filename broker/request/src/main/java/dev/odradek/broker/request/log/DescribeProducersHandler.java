@@ -21,7 +21,7 @@ import dev.odradek.wire.message.DescribeProducersResponse.ProducerState;
 import dev.odradek.wire.message.DescribeProducersResponse.TopicResponse;
 import java.util.Optional;
 
-/// DescribeProducers: what partitions remember of those who write to them (KIP-664).
+/// Handles DescribeProducers, which reports the active producers of partitions (KIP-664).
 public final class DescribeProducersHandler
         implements RequestHandler<DescribeProducersRequest, DescribeProducersResponse> {
     private final PartitionLookup lookup;
@@ -60,7 +60,7 @@ public final class DescribeProducersHandler
         });
     }
 
-    /// Any replica tells what it remembers: tools compare them.
+    /// Followers respond too, so that tools can compare the producer state of replicas.
     private PartitionResponse describe(String topic, int index, DirectoryPools.Batch batch) {
         var answer = new PartitionResponse().partitionIndex(index);
         Optional<String> fault = TopicNames.fault(topic);

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Fetch, on broker listeners: records of partitions that this broker leads.
+/// Handles Fetch on broker listeners, returning records from this broker's replicas.
 public final class FetchHandler implements RequestHandler<FetchRequest, FetchResponse> {
     private static final int FIRST_VERSION_BY_ID = 13;
     private static final int FIRST_VERSION_WITH_LEADERS = 16;
@@ -27,7 +27,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     private final CurrentLeaders leaders;
     private final BiFunction<RequestContext, FetchRequest, FetchRights> rights;
 
-    /// @param rights tells what a request may read
+    /// @param rights returns the read permissions of a request
     public FetchHandler(
             FetchService fetches,
             CurrentLeaders leaders,
@@ -47,8 +47,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         new Answering(context, reply).start(request);
     }
 
-    /// The answer to one fetch, which may have to wait, and is not waited for once the connection
-    /// has ended.
+    /// A fetch whose response may be delayed. The fetch is canceled if the connection closes.
     private final class Answering {
         private final RequestContext context;
         private final Reply<FetchResponse> reply;
@@ -83,7 +82,7 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
         }
     }
 
-    /// Tells who leads the partitions that are not led here (KIP-951).
+    /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
     private void addLeaders(RequestContext context, FetchResponse response) {
         Set<Integer> named = new HashSet<>();
         for (FetchableTopicResponse topic : response.responses()) {

@@ -23,11 +23,12 @@ import dev.odradek.wire.message.ListOffsetsResponse.ListOffsetsTopicResponse;
 import java.util.HashSet;
 import java.util.Set;
 
-/// ListOffsets: the offset that belongs to a timestamp, or one of the special ones. Looking for a
-/// timestamp reads the log, so it runs on a worker of the partition's log directory.
+/// Handles ListOffsets, which returns the offset for a timestamp or for one of the special
+/// timestamp values. A timestamp lookup reads the log, so it runs on a worker thread of the
+/// partition's log directory.
 public final class ListOffsetsHandler
         implements RequestHandler<ListOffsetsRequest, ListOffsetsResponse> {
-    /// The replica id of a tool that compares replicas, and so may ask each of them.
+    /// The replica ID of a tool that compares replicas, and may therefore query followers.
     private static final int DEBUGGING_CONSUMER = -2;
 
     private static final int FIRST_VERSION_NOT_AVAILABLE = 5;
@@ -61,7 +62,7 @@ public final class ListOffsetsHandler
         });
     }
 
-    /// Builds the response, whose partitions are complete when `batch` has run.
+    /// Builds the response. Its partition results are complete once `batch` has run.
     private ListOffsetsResponse prepare(
             short version, ListOffsetsRequest request, DirectoryPools.Batch batch) {
         Set<TopicPartition> seen = new HashSet<>();
@@ -92,7 +93,7 @@ public final class ListOffsetsHandler
                     switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
                         case PartitionLookup.NotHere(ErrorCode error) ->
                                 result.errorCode(error.code());
-                        // The end of a log is in memory.
+                        // The log end offset is in memory, so no worker thread is needed.
                         case PartitionLookup.Found(var found)
                                 when partition.timestamp() == OffsetForTime.LATEST ->
                                 find(version, request, partition, found, result);
@@ -130,7 +131,8 @@ public final class ListOffsetsHandler
         }
     }
 
-    /// Older clients do not know OFFSET_NOT_AVAILABLE (KIP-207).
+    /// Maps OFFSET_NOT_AVAILABLE, which older clients do not support, to LEADER_NOT_AVAILABLE
+    /// (KIP-207).
     private static ErrorCode known(ErrorCode error, short version) {
         return error == ErrorCode.OFFSET_NOT_AVAILABLE && version < FIRST_VERSION_NOT_AVAILABLE
                 ? ErrorCode.LEADER_NOT_AVAILABLE

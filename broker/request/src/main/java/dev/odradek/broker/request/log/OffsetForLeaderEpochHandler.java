@@ -15,8 +15,8 @@ import dev.odradek.wire.message.OffsetForLeaderEpochRequest.OffsetForLeaderTopic
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse;
 import dev.odradek.wire.message.OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult;
 
-/// OffsetForLeaderEpoch: where an epoch ended, so that a client notices that its records were
-/// truncated away (KIP-320).
+/// Handles OffsetForLeaderEpoch, which returns the end offset of a leader epoch so that a client
+/// can detect log truncation (KIP-320).
 public final class OffsetForLeaderEpochHandler
         implements RequestHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> {
     private final PartitionLookup lookup;

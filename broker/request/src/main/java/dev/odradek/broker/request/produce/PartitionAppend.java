@@ -14,21 +14,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// One batch of a Produce request on its way through the [WriteLane] of its partition.
+/// One batch of a Produce request, in flight through the [WriteLane] of its partition.
 ///
-/// It ends once, on the connection's loop. A delayed append is abandoned when the request times out
-/// or this broker stops leading the partition. If its write has begun, the records may still reach
-/// the log, as after any time-out.
+/// It ends exactly once, on the connection's event loop. A delayed append is abandoned when the
+/// request times out or this broker stops leading the partition. If its write has already started,
+/// the records may still reach the log, as after any timeout.
 abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     /// Decompressing more than this takes long enough to be worth a thread switch.
     static final int COSTLY_COMPRESSED_BYTES = 128 * 1024;
 
-    /// The time-out of an append that waits as long as its partition is led here.
+    /// The timeout of an append that waits for as long as this broker leads the partition.
     static final int NO_TIMEOUT = -1;
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(PartitionAppend.class));
 
-    /// Not UNKNOWN_SERVER_ERROR; see [ProduceHandler#failure].
+    /// The result after an unexpected exception. See [ProduceHandler#failure] for why it is not
+    /// UNKNOWN_SERVER_ERROR.
     private static final BatchAppender.Result UNKNOWN =
             failure(ErrorCode.REQUEST_TIMED_OUT, "the append failed");
 
@@ -37,7 +38,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     private final @Nullable ByteBuf records;
     private final int timeoutMs;
 
-    // Of the thread that writes, and then of the loop.
+    // Owned by the writing thread, and then by the event loop.
     private BatchAppender.Result result = UNKNOWN;
     private long workNanos;
 
@@ -52,16 +53,17 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
         this.timeoutMs = timeoutMs;
     }
 
-    /// Validates and appends the batch, off the loop.
+    /// Validates and appends the batch. Called off the event loop.
     abstract BatchAppender.Result append(Partition target, @Nullable ByteBuf batch);
 
-    /// The append waits for a worker or for the disk; on the loop.
+    /// Called on the event loop when the append has to wait for a worker thread or for the disk.
     abstract void onDelayed();
 
-    /// The append has ended; on the loop.
+    /// Called on the event loop when the append has ended.
     abstract void onEnded(Partition target, BatchAppender.Result outcome, long nanos);
 
-    /// Keeps the records until the write has returned, which may be after the request has ended.
+    /// Submits the append. The records are retained until the write returns, which may be after the
+    /// request has ended.
     final void submit() {
         if (records != null) {
             records.retain();
@@ -106,7 +108,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     }
 
     private void timeOut() {
-        end(failure(ErrorCode.REQUEST_TIMED_OUT, "the log directory is too slow"), 0);
+        end(failure(ErrorCode.REQUEST_TIMED_OUT, "the append timed out waiting for the log directory"), 0);
     }
 
     @Override
@@ -115,7 +117,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     @Override
     public final void onChange() {
         if (!partition.isLed()) {
-            // A loop that is full leaves it to the timer.
+            // If the event loop's queue is full, the timer ends the append instead.
             loop.offer(this::abandon);
         }
     }
@@ -140,7 +142,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
         end(
                 failure(
                         ErrorCode.KAFKA_STORAGE_ERROR,
-                        "too many writes wait for the log directory"),
+                        "too many writes are queued for the log directory"),
                 0);
         releaseRecords();
     }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The answer to one Produce request, given when the last of its partitions is decided or its time
-/// is up.
-@OwnedBy("the event loop of the connection")
+/// The response to one Produce request. It is sent when the last partition has a result, or on
+/// timeout.
+@OwnedBy("the connection's event loop")
 final class ProduceAnswer {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.request.ProduceAnswer");
@@ -34,7 +34,8 @@ final class ProduceAnswer {
     private static final short ACKS_ALL = -1;
     private static final long NO_OFFSET = -1;
 
-    /// Kafka applies a request's time-out to replication only, so clients may send a tiny one.
+    /// The minimum append timeout. Kafka applies a request's timeout only to replication, so
+    /// clients may send a very short one.
     private static final int APPEND_TIMEOUT_MS_MIN = 5000;
 
     private final short acks;
@@ -47,9 +48,9 @@ final class ProduceAnswer {
     private @Nullable ScheduledTask timer;
     private @Nullable ErrorCode firstError;
     private final Runnable giveUp = this::giveUp;
-    // How many partitions are waited for in the beginning.
+    // The initial number of partitions that are waited for.
     private int awaited;
-    // Appends that have not ended, and one more until all have started.
+    // The number of appends in progress, plus one until all have started.
     private int appending = 1;
     private boolean answered;
 
@@ -66,7 +67,7 @@ final class ProduceAnswer {
         this.reply = reply;
     }
 
-    /// A partition whose records are appended and not committed.
+    /// A partition whose records are appended but not yet committed.
     private final class Waiting implements CommitWaiter {
         private final Partition partition;
         private final PartitionProduceResponse answer;
@@ -81,13 +82,14 @@ final class ProduceAnswer {
             if (context.loop().isOwner()) {
                 decided(this, error);
             } else if (!context.loop().offer(() -> decided(this, error))) {
-                // The loop is full, and the timer answers; or it has ended with its connections.
-                log.debug("An answer of {} came too late or too early", context.connection());
+                // Either the event loop's queue is full and the timer will respond, or the loop has
+                // shut down with its connections.
+                log.debug("Dropped a produce result for {} because its event loop is overloaded" + " or has shut down", context.connection());
             }
         }
     }
 
-    /// Whether all in-sync replicas must have the records.
+    /// Returns whether all ISR members must have the records (acks=all).
     boolean awaitsAll() {
         return acks == ACKS_ALL;
     }
@@ -96,7 +98,7 @@ final class ProduceAnswer {
         return response;
     }
 
-    /// Nothing of the partition's batch was taken.
+    /// Records an error for a partition whose batch was not appended.
     void failed(PartitionProduceResponse answer, ErrorCode error, @Nullable String message) {
         if (firstError == null) {
             firstError = error;
@@ -108,9 +110,9 @@ final class ProduceAnswer {
                 .errorMessage(message);
     }
 
-    /// The partition's batch went to its log, or was refused there.
+    /// Records the result of a partition's append, which may be a rejection.
     ///
-    /// @param leaderEpoch of the partition before the append
+    /// @param leaderEpoch the partition's leader epoch before the append
     void taken(
             PartitionProduceResponse answer,
             Partition partition,
@@ -152,7 +154,8 @@ final class ProduceAnswer {
         }
     }
 
-    /// How long an append may wait for its log directory. With acks=0 nobody would send it again.
+    /// Returns how long an append may wait for its log directory. With acks=0 there is no limit,
+    /// because the producer would not retry.
     int appendTimeoutMs() {
         return acks == ACKS_NONE
                 ? PartitionAppend.NO_TIMEOUT
@@ -172,12 +175,13 @@ final class ProduceAnswer {
         countDown();
     }
 
-    /// Every partition was rejected, or its append has started.
+    /// Called when every partition has been rejected or has started its append.
     void allStarted() {
         countDown();
     }
 
-    /// After the last append: answers now, or when the partitions that wait are decided.
+    /// After the last append, responds immediately or waits for the partitions that still need
+    /// acknowledgment.
     private void countDown() {
         if (--appending > 0) {
             return;
@@ -193,7 +197,7 @@ final class ProduceAnswer {
         reply.frameReading().finished();
     }
 
-    /// Closes the connection, since nobody knows how far the request got.
+    /// Closes the connection, because it is unknown how much of the request was processed.
     void abort() {
         if (!answered) {
             answered = true;
@@ -205,7 +209,7 @@ final class ProduceAnswer {
         if (!waiting.remove(waiter)) {
             return;
         }
-        // The offsets stay, as Kafka leaves them: the records are in the log.
+        // Keep the offsets in the response, as Kafka does, because the records are in the log.
         waiter.answer.errorCode(error.code());
         if (appending == 0 && waiting.isEmpty()) {
             waiter.partition.meters().broker().produces().end(awaited);
@@ -213,7 +217,7 @@ final class ProduceAnswer {
         }
     }
 
-    /// Tells who leads the partitions that are not led here (KIP-951).
+    /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
     private void addLeaders() {
         if (context.apiVersion() < FIRST_VERSION_WITH_LEADERS) {
             return;
@@ -272,8 +276,8 @@ final class ProduceAnswer {
         } else if (firstError == null) {
             reply.none();
         } else {
-            // The producer expects no answer; a closed connection is how it learns to look for its
-            // leader again.
+            // The producer expects no response. Closing the connection makes it refresh its
+            // metadata.
             reply.closeConnection("a produce request with acks=0 failed with " + firstError);
         }
     }

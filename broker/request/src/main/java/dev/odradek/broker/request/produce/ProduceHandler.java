@@ -37,12 +37,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Produce: one batch for each partition, appended through the write lane of its log directory and
-/// answered when the acknowledgements asked for are there. UNKNOWN_SERVER_ERROR is never among the
-/// answers: stock producers would duplicate on it (KAFKA-14034).
+/// Handles Produce. Each partition's batch is appended through the write lane of its log directory,
+/// and the response is sent once the requested acknowledgments have arrived. It never returns
+/// UNKNOWN_SERVER_ERROR, which makes standard producers write duplicates (KAFKA-14034).
 public final class ProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
-    /// librdkafka before 2.8.1 takes a lowest version above 2 for a broker that cannot compress
-    /// with its codecs, so 0 is named, though it is not served. Source: KAFKA-18659.
+    /// The advertised versions. librdkafka before 2.8.1 assumes that a broker whose lowest version
+    /// is above 2 does not support its compression codecs, so version 0 is advertised although it
+    /// is not served. Source: KAFKA-18659.
     public static final ServedVersions ADVERTISED =
             ServedVersions.of(0, Apis.PRODUCE.highestStableVersion());
 
@@ -59,7 +60,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private final CurrentLeaders leaders;
     private final TransactionalProduce transactions;
 
-    /// Of the few connections that have any.
+    /// Rejected batches by connection. Most connections have no entry.
     private final Map<ConnectionState, RefusedBatches> refusedBatches = new ConcurrentHashMap<>();
 
     public ProduceHandler(
@@ -88,9 +89,10 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         return true;
     }
 
-    /// Nobody knows whether the batches were stored. UNKNOWN_SERVER_ERROR makes an idempotent
-    /// producer reuse the sequence numbers, and so lose or double records (KAFKA-14034); after a
-    /// timeout it sends the same batch again, and is told that it is a duplicate.
+    /// Returns REQUEST_TIMED_OUT, because it is unknown whether the batches were stored.
+    /// UNKNOWN_SERVER_ERROR makes an idempotent producer reuse its sequence numbers, which loses or
+    /// duplicates records (KAFKA-14034). After a timeout it resends the same batch, which is then
+    /// detected as a duplicate.
     @Override
     public @Nullable ProduceResponse failure(ProduceRequest request, short version) {
         return request.acks() == 0
@@ -113,8 +115,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// As the dispatcher does for what a handler does at once, sees to it that the client is not
-    /// left waiting.
+    /// Appends after verification. On an unexpected exception it closes the connection so that the
+    /// client is not left waiting, as the dispatcher ensures for synchronous handler code.
     private void appendVerified(
             RequestContext context,
             ProduceRequest request,
@@ -128,8 +130,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// @param refused why nothing of the request is taken; NONE when it may be
-    /// @param verified what to show with the append to a partition, or why there must be none
+    /// @param refused the error that rejects the whole request, or NONE
+    /// @param verified returns a partition's verification result: the guard for the append, or the
+    ///   error that prevents it
     private void append(
             RequestContext context,
             ProduceRequest request,
@@ -154,7 +157,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                     answer.failed(
                             partitionAnswer,
                             ErrorCode.INVALID_REQUEST,
-                            "the partition is there twice");
+                            "the partition appears more than once in the request");
                 } else if (!startAppend(context, topic, data, verified, partitionAnswer, answer)) {
                     noteRefusal(context, topic, data, partitionAnswer);
                 }
@@ -177,7 +180,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// What the connection brought that is to come again; on its loop.
+    /// Returns the connection's rejected batches that are expected to be retried. Called on its
+    /// event loop.
     private RefusedBatches refusedBatches(ConnectionState connection) {
         RefusedBatches before = refusedBatches.get(connection);
         if (before != null) {
@@ -189,7 +193,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         return none;
     }
 
-    /// Why a batch must wait for one before it on the connection; NONE when it need not.
+    /// Returns the error for a batch that must wait for the retry of an earlier batch on the
+    /// connection, or NONE.
     private ErrorCode refusalBefore(
             RequestContext context,
             TopicProduceData topic,
@@ -209,7 +214,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         return RefusedBatches.arrival(key, data.index(), buffer(data.records()));
     }
 
-    /// @return false when the batch is rejected at once
+    /// @return false if the batch is rejected immediately
     private boolean startAppend(
             RequestContext context,
             TopicProduceData topic,
@@ -232,7 +237,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                 }
                 ErrorCode before = refusalBefore(context, topic, data, partition);
                 if (before != ErrorCode.NONE) {
-                    answer.failed(partitionAnswer, before, "a batch before it was refused");
+                    answer.failed(partitionAnswer, before, "an earlier batch of this producer was rejected and must be retried" + " first");
                     return false;
                 }
                 VerificationStart start = verified.apply(partition);
@@ -305,7 +310,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// Finds a partition of a request, unless its topic id was unknown during authorization.
+    /// Looks up a partition of a request. A topic ID that was unknown during authorization is still
+    /// treated as unknown.
     static PartitionLookup.Result find(
             PartitionLookup lookup, RequestContext context, TopicProduceData topic, int partition) {
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
@@ -314,7 +320,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                 : lookup.find(topic.topicId(), topic.name(), partition, byTopicId);
     }
 
-    /// Why nothing of the request can be taken.
+    /// Returns the error that rejects the whole request, or NONE.
     private static ErrorCode refusal(ProduceRequest request, boolean transactional) {
         if (request.acks() < ACKS_ALL || request.acks() > 1) {
             return ErrorCode.INVALID_REQUIRED_ACKS;
@@ -335,7 +341,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         return false;
     }
 
-    /// Partitions that are there more than once, by topic; almost always none.
+    /// Returns the partitions that appear more than once, by topic. Almost always empty.
     private static Map<Object, Set<Integer>> repeated(ProduceRequest request, boolean byTopicId) {
         if (request.topicData().size() == 1
                 && request.topicData().getFirst().partitionData().size() == 1) {

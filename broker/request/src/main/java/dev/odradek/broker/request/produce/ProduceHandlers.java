@@ -13,7 +13,7 @@ import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.message.Apis;
 import java.util.List;
 
-/// The handler of Produce, and the verification of transactional writes that it shares with
+/// The Produce handler, and the verification of transactional writes that it shares with
 /// TxnOffsetCommit.
 public final class ProduceHandlers implements NodePart {
     private static final int VERIFICATION_VERSION = 5;

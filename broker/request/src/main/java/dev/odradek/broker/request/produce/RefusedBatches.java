@@ -9,44 +9,46 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what one connection brings for a partition in order where the log cannot: a log that knows
-/// nothing of an idempotent producer takes any first sequence number. So when a new producer's
-/// first batch is refused for now, and the batches behind it on the connection were taken, the
-/// first would be out of sequence for ever. They are refused alike until it has come again.
+/// Preserves the order of one connection's batches for a partition where the log cannot. A log with
+/// no state for an idempotent producer accepts any first sequence number. If a new producer's first
+/// batch were rejected with a retriable error and the later batches on the connection accepted, the
+/// first would be out of sequence forever. The later batches are therefore rejected with the same
+/// error until the first is retried.
 ///
-/// An entry ends with that batch; when the log knows the producer, as after the batch went to
-/// another leader; with another epoch of the producer; with the connection; and once more batches
-/// came behind it than can have been on their way before its client knew. Time does not end it: a
-/// paused broker may find them in its socket much later.
-@OwnedBy("the event loop of the connection")
+/// An entry is removed when that batch is retried; when the log knows the producer, for example
+/// because the batch went to another leader; when the producer epoch changes; when the connection
+/// closes; or when more batches follow than could have been in flight before the client saw the
+/// error. Entries do not expire, because a paused broker may read the batches from its socket much
+/// later.
+@OwnedBy("the connection's event loop")
 final class RefusedBatches {
-    /// An idempotent producer has at most five requests in flight, the refused one among them. Who
-    /// sends more has given the refused batch up.
+    /// An idempotent producer has at most five requests in flight, including the rejected one. A
+    /// producer that sends more has abandoned the rejected batch.
     static final int BEHIND_MAX = 4;
 
     private static final int LINES_MAX = 1_000;
 
-    /// @param topic its name, or its id, as the request has it
+    /// @param topic the topic name or ID, whichever the request uses
     private record Line(Object topic, int partition, long producerId) {}
 
-    /// @param behind how many batches behind it were refused since
+    /// @param behind the number of later batches rejected since
     private record Refused(short epoch, int sequence, ErrorCode error, int behind) {
         Refused oneMoreBehind() {
             return new Refused(epoch, sequence, error, behind + 1);
         }
     }
 
-    // The oldest goes first when there are too many.
+    // The oldest entry is evicted when the limit is exceeded.
     private final Map<Line, Refused> refused = new LinkedHashMap<>();
 
-    /// One batch on its way into a partition.
+    /// One incoming batch for a partition.
     ///
-    /// @param sequence of its first record
+    /// @param sequence the sequence number of its first record
     record Arrival(Line line, short epoch, int sequence) {}
 
-    /// @param topic its name or id, always the same one on one connection
-    /// @param records what a producer sent for the partition
-    /// @return null when no idempotent producer sent it
+    /// @param topic the topic name or ID; a connection always uses the same form
+    /// @param records the records that the producer sent for the partition
+    /// @return the batch, or null if it is not from an idempotent producer
     static @Nullable Arrival arrival(Object topic, int partition, @Nullable ByteBuf records) {
         if (records == null || records.readableBytes() < BatchLayout.HEADER_BYTES) {
             return null;
@@ -68,9 +70,9 @@ final class RefusedBatches {
         return refused.isEmpty();
     }
 
-    /// Why the batch must wait for one before it; NONE when it need not.
+    /// Returns the error for a batch that must wait for the retry of an earlier one, or NONE.
     ///
-    /// @param log that the batch is for
+    /// @param log the log that the batch is for
     ErrorCode refusalBefore(Arrival arrival, PartitionLog log) {
         Refused before = refused.get(arrival.line);
         if (before == null) {
@@ -90,13 +92,14 @@ final class RefusedBatches {
         return before.error;
     }
 
-    /// Sequences wrap: the lower half of the distances is behind.
+    /// Returns whether the batch comes after the rejected one. Sequence numbers wrap, so a distance
+    /// in the lower half of the range counts as later.
     private static boolean isBehind(Arrival arrival, Refused before) {
         int distance = (arrival.sequence - before.sequence) & Integer.MAX_VALUE;
         return distance > 0 && distance <= Integer.MAX_VALUE / 2;
     }
 
-    /// The batch was refused with an error after which clients try again.
+    /// Records that the batch was rejected with a retriable error.
     void add(Arrival arrival, ErrorCode error) {
         Refused before = refused.get(arrival.line);
         if (before != null && before.epoch == arrival.epoch && isBehind(arrival, before)) {

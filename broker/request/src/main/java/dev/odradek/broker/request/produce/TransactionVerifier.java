@@ -21,10 +21,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the first write of a transaction to a partition agreed with the transaction's coordinator,
-/// so that nothing lands in a transaction that has ended, or in none. Nobody waits for the answer:
-/// the log gives out a guard before the question, and takes it with the append as long as the
-/// transaction has not ended meanwhile.
+/// Verifies a transaction's first write to a partition with the transaction coordinator, so that no
+/// records are written to a completed or nonexistent transaction. No thread blocks on the response:
+/// the log issues a guard before the request, and accepts it with the append if the transaction has
+/// not ended in the meantime.
 ///
 /// Source: Kafka 4.3.1 ReplicaManager.maybeSendPartitionsToTransactionCoordinator; KIP-890.
 public final class TransactionVerifier {
@@ -33,14 +33,14 @@ public final class TransactionVerifier {
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// Most transactions end within a few milliseconds.
+    /// Most transactions complete within a few milliseconds.
     private static final long FIRST_PAUSE_MS = 1;
 
     private final AddPartitionsToTxnSender coordinators;
     private final Clock clock;
     private final Supplier<BrokerConfig> config;
 
-    /// @param config the settings as they are now
+    /// @param config supplies the current broker config
     public TransactionVerifier(
             AddPartitionsToTxnSender coordinators, Clock clock, Supplier<BrokerConfig> config) {
         this.coordinators = coordinators;
@@ -48,11 +48,12 @@ public final class TransactionVerifier {
         this.config = config;
     }
 
-    /// Verifies what a client is about to write. Called on `loop`.
+    /// Verifies the partitions that a client is about to write to. Called on `loop`.
     ///
-    /// @param firstSequences of what it writes to each partition; -1 where sequences do not count
-    /// @param onVerified told once, on `loop`, of each partition: what to show with the append, or
-    ///   why there must be none; at once when nobody has to be asked
+    /// @param firstSequences the first sequence number for each partition, or -1 where sequence
+    ///   numbers do not apply
+    /// @param onVerified called once, on `loop`, with each partition's guard for the append or the
+    ///   error that prevents it; called immediately if no request to the coordinator is needed
     public void verify(
             ClientTransaction transaction,
             Map<Partition, Integer> firstSequences,
@@ -84,7 +85,8 @@ public final class TransactionVerifier {
                 .begin();
     }
 
-    /// @param untilNanos when the client is told that its last transaction has not ended yet
+    /// The verification of one request. CONCURRENT_TRANSACTIONS is retried until `untilNanos`, and
+    /// then returned to the client.
     private final class Verification {
         private final ClientTransaction transaction;
         private final Map<Partition, Integer> firstSequences;
@@ -133,13 +135,14 @@ public final class TransactionVerifier {
 
         private void onLoop(Runnable task) {
             if (!loop.tryExecute(task)) {
-                log.debug("The client's connection has ended with its loop");
+                log.debug("Dropped a transaction verification result because the connection's" + " event loop has shut down");
             }
         }
 
         private void answered(
                 Map<Partition, VerificationStart> starts, Map<TopicPartition, ErrorCode> errors) {
-            // The last transaction is about to end: soon enough to wait for it here.
+            // The previous transaction is about to complete, so retry here instead of failing the
+            // request.
             if (transaction.hasPartitionsAdded()
                     && errors.containsValue(ErrorCode.CONCURRENT_TRANSACTIONS)
                     && clock.nanoTime() - untilNanos < 0) {
@@ -152,7 +155,7 @@ public final class TransactionVerifier {
                         ? start
                         : new VerificationStart.Refused(
                                 new ProducerRefusal(
-                                        error, "the transaction's coordinator says " + error));
+                                        error, "the transaction coordinator returned " + error));
             });
             onVerified.accept(starts);
         }

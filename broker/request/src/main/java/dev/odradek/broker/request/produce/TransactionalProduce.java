@@ -23,17 +23,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
-/// What comes before the append of transactional records.
+/// Verifies the transactional batches of a Produce request before they are appended.
 ///
 /// Source: Kafka 4.3.1 ReplicaManager.handleProduceAppend.
 final class TransactionalProduce {
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
 
-    /// A partition that came to this broker after the verification began.
+    /// The result for a partition that moved to this broker after the verification began.
     private static final VerificationStart NOT_HERE =
             new VerificationStart.Refused(
                     new ProducerRefusal(
-                            ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition was not led here"));
+                            ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker was not the leader of the partition"));
 
     private static final VerificationStart MIXED =
             new VerificationStart.Refused(
@@ -44,7 +44,7 @@ final class TransactionalProduce {
     private static final VerificationStart FAILED =
             new VerificationStart.Refused(
                     new ProducerRefusal(
-                            ErrorCode.NOT_ENOUGH_REPLICAS, "the transaction was not verified"));
+                            ErrorCode.NOT_ENOUGH_REPLICAS, "the transaction could not be verified"));
 
     private static final BugLog bugs =
             new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.TransactionalProduce"));
@@ -57,10 +57,10 @@ final class TransactionalProduce {
         this.verifier = verifier;
     }
 
-    /// Verifies a request that has transactional batches; on the connection's loop.
+    /// Verifies a request that has transactional batches. Called on the connection's event loop.
     ///
-    /// @param append takes, on that loop, what to show with the append to each partition, or why
-    ///   there must be none; it throws nothing
+    /// @param append called on that loop with each partition's guard for the append or the error
+    ///   that prevents it; must not throw
     void verify(
             RequestContext context,
             ProduceRequest request,
@@ -130,8 +130,8 @@ final class TransactionalProduce {
                 });
     }
 
-    /// Producers do not expect a coordinator's errors here. Source: Kafka 4.3.1
-    /// ReplicaManager.handleProduceAppend.
+    /// Translates coordinator errors, which producers do not expect in a Produce response. Source:
+    /// Kafka 4.3.1 ReplicaManager.handleProduceAppend.
     private static VerificationStart toProducer(
             VerificationStart start, ClientTransaction transaction) {
         if (!(start instanceof VerificationStart.Refused(ProducerRefusal refusal))) {
@@ -149,8 +149,8 @@ final class TransactionalProduce {
         };
     }
 
-    /// The code after which every producer sends the batch again, without looking for another
-    /// leader first.
+    /// Returns NOT_ENOUGH_REPLICAS, after which every producer retries the batch without first
+    /// looking for another leader.
     private static VerificationStart tryAgain(ProducerRefusal refusal) {
         return new VerificationStart.Refused(
                 new ProducerRefusal(ErrorCode.NOT_ENOUGH_REPLICAS, refusal.detail()));

@@ -15,11 +15,11 @@ import dev.odradek.wire.message.DescribeAclsResponse;
 import java.util.List;
 import java.util.Set;
 
-/// Answers requests about access control lists while there is no authorizer: SECURITY_DISABLED, as
-/// Apache Kafka does.
+/// Responds to ACL requests with SECURITY_DISABLED when no authorizer is configured, as Apache
+/// Kafka does.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class AclsDisabledHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     private static final String MESSAGE = "No Authorizer is configured.";
@@ -30,7 +30,7 @@ public final class AclsDisabledHandler<Q extends Message, R extends Message>
         this.api = api;
     }
 
-    /// One handler per API.
+    /// Returns one handler per ACL API.
     public static List<RequestHandler<?, ?>> all() {
         return List.of(
                 new AclsDisabledHandler<>(Apis.DESCRIBE_ACLS),

@@ -15,8 +15,9 @@ import dev.odradek.wire.codec.MessageWriter;
 import io.netty.buffer.Unpooled;
 import java.util.function.Consumer;
 
-/// Has the controller of this process asked by clients of this broker only what they may ask it.
-/// What comes to another node is checked there, and what this node asks on its own behalf nowhere.
+/// Authorizes the requests of this broker's clients before they reach the controller in this
+/// process. Requests forwarded to another node are authorized there, and this node's own requests
+/// are not authorized.
 public record AuthorizedController(ControllerChannel controller, Authorization authorization)
         implements ControllerChannel {
     @Override
@@ -29,7 +30,7 @@ public record AuthorizedController(ControllerChannel controller, Authorization a
     public <Q extends Message, R extends Message> void forward(
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
         if (origin.role() == ListenerRole.CONTROLLER) {
-            // Checked where it came in.
+            // The controller listener has already authorized the request.
             controller.forward(api, origin, request, reply);
         } else {
             authorization.run(origin.role(), () -> checked(api, origin, request, reply));
@@ -38,7 +39,8 @@ public record AuthorizedController(ControllerChannel controller, Authorization a
 
     private <Q extends Message, R extends Message> void checked(
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
-        // Another controller may have to be asked the whole request, so that it must stay whole.
+        // Authorization may filter the request, so work on a copy: the original may still have to
+        // be forwarded to another controller.
         Q asked = copy(api, request, origin.apiVersion());
         AuthorizationResult<R> checked =
                 authorization.check(ListenerRole.CONTROLLER, api, origin, asked);

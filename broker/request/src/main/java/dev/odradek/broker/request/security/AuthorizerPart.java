@@ -36,12 +36,12 @@ import java.util.function.BooleanSupplier;
 /// in Kafka, each role of the node has its own instance of a custom class, and a listener opens
 /// when that instance is ready for it.
 public final class AuthorizerPart implements NodePart {
-    /// What a start waits for, and what that takes, for messages.
+    /// Fragments for startup messages: what startup waits for, and what that requires.
     public static final String READY = "have its authorizer ready";
 
     public static final String NEEDS = "the futures of its start() to complete";
 
-    /// At least this many calls of a custom authorizer can run at once, for each role.
+    /// The minimum number of concurrent calls to a custom authorizer, per role.
     private static final int WORKERS_MIN = 16;
 
     private final BrokerConfig config;
@@ -51,13 +51,13 @@ public final class AuthorizerPart implements NodePart {
     private final List<MetadataPublisher.Subscriber> subscribers = new ArrayList<>();
     private final Map<ListenerRole, PluggedAuthorizer> plugged = new EnumMap<>(ListenerRole.class);
 
-    /// Of each role its own: what hangs at the broker's listeners must not hold up votes and
-    /// heartbeats at the controller's.
+    /// One pool per role, so that calls that hang on broker listeners do not block votes and
+    /// heartbeats on controller listeners.
     private final Map<ListenerRole, WorkerPool> workers = new EnumMap<>(ListenerRole.class);
 
     private final Authorization authorization;
 
-    /// @throws InvalidSettingException when a class of the user's cannot be used
+    /// @throws InvalidSettingException if the custom authorizer class cannot be used
     public AuthorizerPart(NodeContext node, SecurityPlugins plugins) {
         LiveConfig live = node.live();
         this.config = node.config();
@@ -103,7 +103,7 @@ public final class AuthorizerPart implements NodePart {
     private PluggedAuthorizer pluggedAt(ListenerRole role) {
         PluggedAuthorizer own = plugged.get(role);
         if (own == null) {
-            throw new IllegalStateException("this node has no role " + role);
+            throw new IllegalStateException("this node does not have the role " + role);
         }
         return own;
     }
@@ -112,7 +112,7 @@ public final class AuthorizerPart implements NodePart {
         return authorization;
     }
 
-    /// The controller within this process, as brokers and their clients reach it.
+    /// Wraps the controller in this process with authorization, for brokers and their clients.
     public ControllerChannel guard(ControllerChannel controller) {
         if (!authorization.isEnabled()) {
             return controller;
@@ -131,7 +131,7 @@ public final class AuthorizerPart implements NodePart {
         return subscribers;
     }
 
-    /// The handlers of the ACL requests that are not forwarded to the controller.
+    /// Returns the handlers of the ACL requests that are not forwarded to the controller.
     @Override
     public List<RequestHandler<?, ?>> handlers() {
         if (!authorization.isEnabled()) {
@@ -146,8 +146,8 @@ public final class AuthorizerPart implements NodePart {
                                         () -> reply.send(pluggedAt(role).describe(request)))));
     }
 
-    /// Opens the listeners of a role. Completes when all are open, exceptionally with a
-    /// [StartFailedException] when one will never be.
+    /// Opens the listeners of a role. The future completes when all are open, or exceptionally with
+    /// a [StartFailedException] if any fails to open.
     public CompletableFuture<Void> open(ListenerRole role) {
         PluggedAuthorizer own = plugged.get(role);
         WorkerPool pool = workers.get(role);
@@ -162,9 +162,9 @@ public final class AuthorizerPart implements NodePart {
             } catch (InvalidSettingException e) {
                 opened.completeExceptionally(new StartFailedException(e.line(), e));
             } catch (Throwable e) {
-                // Whatever a class of the user's does, the start must come to an end.
+                // Startup must complete or fail, whatever the custom class throws.
                 opened.completeExceptionally(
-                        new StartFailedException(named() + " cannot be started: " + line(e), e));
+                        new StartFailedException(named() + " failed to start: " + line(e), e));
             }
         });
         return opened;
@@ -201,11 +201,7 @@ public final class AuthorizerPart implements NodePart {
     private StartFailedException neverReady(Listener listener, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return new StartFailedException(
-                named()
-                        + " is not ready for listener "
-                        + listener.name()
-                        + " and will not be: "
-                        + line(cause),
+                named() + " failed to become ready for listener " + listener.name() + ": " + line(cause),
                 failure);
     }
 

@@ -21,24 +21,24 @@ import dev.odradek.wire.message.RenewDelegationTokenResponse;
 import java.util.EnumSet;
 import java.util.List;
 
-/// CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken: the controller is asked
-/// for those who have logged in by themselves. One who came by a token could otherwise stay for
-/// ever.
+/// Handles CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken. A request is
+/// forwarded to the controller only if the client authenticated with its own credentials; otherwise
+/// a client that authenticated with a token could extend its access forever.
 ///
 /// Source: KIP-48; Kafka 4.3.1 KafkaApis and ControllerApis.
 ///
-/// @param handler asks the controller
-/// @param <Q> the request
-/// @param <R> the response
+/// @param handler forwards the request to the controller
+/// @param <Q> the request type
+/// @param <R> the response type
 public record DelegationTokenHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, Refusal<Q, R> refusal) implements HandlerBefore<Q, R> {
 
-    /// What a client hears who may not ask.
+    /// Builds the response for a client that may not send token requests.
     interface Refusal<Q, R> {
         R of(RequestContext context, Q request);
     }
 
-    /// One handler per API.
+    /// Returns one handler per API.
     public static List<RequestHandler<?, ?>> all(ControllerChannel controller) {
         short error = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
         return List.of(
@@ -78,9 +78,9 @@ public record DelegationTokenHandler<Q extends Message, R extends Message>(
                 ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     }
 
-    /// Whether a client has logged in by itself, or shown a certificate. On a listener without
-    /// either nobody may ask, whatever a class of the user's calls him. What a broker passes on it
-    /// has checked.
+    /// Returns whether the client authenticated with its own SASL credentials or a certificate. On
+    /// a listener with neither, no client is allowed, whatever principal a custom principal builder
+    /// assigns. A forwarded request was already checked by the forwarding broker.
     static boolean isAllowed(RequestContext context) {
         Principal client = context.principal();
         ConnectionState connection = context.connection();

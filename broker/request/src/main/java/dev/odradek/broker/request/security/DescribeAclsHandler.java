@@ -13,14 +13,14 @@ import dev.odradek.wire.message.DescribeAclsResponse;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// DescribeAcls: the entries of the access control list that a filter picks.
+/// Handles DescribeAcls, which returns the ACLs that match a filter.
 public final class DescribeAclsHandler
         implements RequestHandler<DescribeAclsRequest, DescribeAclsResponse> {
     private final Source source;
 
-    /// Who knows the entries.
+    /// The source of the ACLs.
     public interface Source {
-        /// @param role of the listener that is asked
+        /// @param role the role of the listener that received the request
         void describe(
                 ListenerRole role, DescribeAclsRequest request, Reply<DescribeAclsResponse> reply);
     }
@@ -29,7 +29,7 @@ public final class DescribeAclsHandler
         this.source = source;
     }
 
-    /// Describes those in the cluster's metadata.
+    /// Creates a handler for the ACLs in the cluster metadata.
     public DescribeAclsHandler(Supplier<ClusterImage> image) {
         this((_, request, reply) -> {
             ClusterImage now = image.get();

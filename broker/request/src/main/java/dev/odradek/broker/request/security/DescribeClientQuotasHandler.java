@@ -11,7 +11,7 @@ import dev.odradek.wire.message.DescribeClientQuotasRequest;
 import dev.odradek.wire.message.DescribeClientQuotasResponse;
 import java.util.function.Supplier;
 
-/// DescribeClientQuotas: the quotas of the entities that a filter picks.
+/// Handles DescribeClientQuotas, which returns the quotas of the entities that match a filter.
 public final class DescribeClientQuotasHandler
         implements RequestHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse> {
     private final Supplier<ClusterImage> image;

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeDelegationToken: the tokens of some owners, or all, with their secrets. What the client
-/// may not see is left out by the rules of authorization.
+/// Handles DescribeDelegationToken, which returns the tokens of some or all owners, including their
+/// HMACs. The authorization layer removes the tokens that the client may not see.
 ///
 /// Source: KIP-48; Kafka 4.3.1 KafkaApis.
 public final class DescribeDelegationTokenHandler
@@ -29,8 +29,8 @@ public final class DescribeDelegationTokenHandler
     private final @Nullable TokenSecret secret;
     private final WorkerPool workers;
 
-    /// @param secret null when there are to be no tokens
-    /// @param workers derive the tokens' secrets, which takes long if there are many
+    /// @param secret the token secret key, or null if delegation tokens are disabled
+    /// @param workers the pool that computes the tokens' HMACs, which is slow for many tokens
     public DescribeDelegationTokenHandler(
             Supplier<ClusterImage> image, @Nullable TokenSecret secret, WorkerPool workers) {
         this.image = image;

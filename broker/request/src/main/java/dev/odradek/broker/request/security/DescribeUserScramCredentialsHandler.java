@@ -11,7 +11,8 @@ import dev.odradek.wire.message.DescribeUserScramCredentialsRequest;
 import dev.odradek.wire.message.DescribeUserScramCredentialsResponse;
 import java.util.function.Supplier;
 
-/// DescribeUserScramCredentials: which users have which, without the secrets.
+/// Handles DescribeUserScramCredentials, which lists each user's SCRAM mechanisms without the
+/// secrets.
 public final class DescribeUserScramCredentialsHandler
         implements RequestHandler<
                 DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> {

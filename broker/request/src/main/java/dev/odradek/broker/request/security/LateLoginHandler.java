@@ -12,11 +12,12 @@ import dev.odradek.wire.message.SaslAuthenticateResponse;
 import java.util.List;
 import java.util.Set;
 
-/// Answers logins where none is due: the listener does not ask for one, or the client is known
-/// already. Those that are due never reach a handler. Source: Kafka 4.3.1 KafkaApis.
+/// Rejects SASL requests on connections that are not authenticating, because the listener does not
+/// use SASL or the client has already authenticated. SASL requests during authentication never
+/// reach a handler. Source: Kafka 4.3.1 KafkaApis.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class LateLoginHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     private final Api<Q, R> api;
@@ -25,7 +26,7 @@ public final class LateLoginHandler<Q extends Message, R extends Message>
         this.api = api;
     }
 
-    /// One handler per API.
+    /// Returns one handler per API.
     public static List<RequestHandler<?, ?>> all() {
         return List.of(
                 new LateLoginHandler<>(Apis.SASL_HANDSHAKE),

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
-/// Has the controller of this process change topics for a client only when a class of the user's
-/// has said how much the client may change. The controller's own thread cannot wait for that.
+/// Delays a client's topic mutations until the custom quota callback has returned the client's
+/// quota, and then forwards them to the controller in this process. The controller's own thread
+/// must not block on the callback.
 public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         implements ControllerChannel {
     private static final BugLog bugs =

@@ -15,8 +15,8 @@ import dev.odradek.wire.message.DeleteAclsRequest;
 import dev.odradek.wire.message.DeleteAclsResponse;
 import java.util.function.Consumer;
 
-/// Has the authorizer of the user's change the rules, wherever it keeps them, and the controller of
-/// this process all else.
+/// Routes ACL changes to the custom authorizer, which may store them anywhere, and all other
+/// requests to the controller in this process.
 public record RulesController(
         ControllerChannel controller, PluggedAuthorizer authorizer, Authorization authorization)
         implements ControllerChannel, PluggedAuthorizer.Acls {
@@ -29,7 +29,7 @@ public record RulesController(
     }
 
     @Override
-    @SuppressWarnings("unchecked") // an API has one type of response
+    @SuppressWarnings("unchecked") // each API has exactly one response type
     public <Q extends Message, R extends Message> void forward(
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
         var client = Client.of(origin, api.key());

@@ -1,5 +1,5 @@
 /// Handlers for ACLs, quotas, SCRAM credentials and delegation tokens, and the checks that client
-/// requests pass on their way to a controller in this process.
+/// requests pass before they reach a controller in this process.
 @NullMarked
 package dev.odradek.broker.request.security;
 

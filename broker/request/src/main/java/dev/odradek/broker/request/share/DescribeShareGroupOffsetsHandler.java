@@ -37,8 +37,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Tells how far share groups are: which partitions they read from the group's coordinator, from
-/// which offset on from the share coordinators, and how much is left from the partitions' leaders.
+/// Handles DescribeShareGroupOffsets. It gets a group's partitions from the group coordinator,
+/// their start offsets from the share coordinators, and the end offsets for the lag from the
+/// partition leaders.
 ///
 /// Source: Kafka 4.3.1 KafkaApis, GroupCoordinatorService.
 public final class DescribeShareGroupOffsetsHandler
@@ -52,7 +53,7 @@ public final class DescribeShareGroupOffsetsHandler
     private final EndOffsets endOffsets;
     private final BooleanSupplier isServed;
 
-    /// @param isServed whether this cluster has share groups now
+    /// @param isServed whether share groups are currently enabled in the cluster
     public DescribeShareGroupOffsetsHandler(
             CoordinatorRuntime<?> groups,
             ClusterTopics topics,
@@ -108,7 +109,8 @@ public final class DescribeShareGroupOffsetsHandler
         }
     }
 
-    /// Those that the client names, or all that the group has.
+    /// Finds the partitions that the request names or, if it names none, all partitions of the
+    /// group.
     private void findPartitions(
             RequestContext context,
             DescribeShareGroupOffsetsRequestGroup asked,
@@ -137,12 +139,14 @@ public final class DescribeShareGroupOffsetsHandler
         then.accept(group);
     }
 
-    /// What nobody knows of stays unknown; that is no error.
+    /// Fills in the start offsets. A partition without state keeps an unknown offset, which is not
+    /// an error.
     private void findOffsets(DescribeShareGroupOffsetsResponseGroup group, Runnable then) {
         var wanted = new LinkedHashMap<Uuid, Set<Integer>>();
         for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
             for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
-                // Share coordinators are asked for long about what may be about to come.
+                // Skip unknown partitions, for which a share state request would retry until it
+                // times out.
                 if (topics.hasPartition(topic.topicName(), partition.partitionIndex())) {
                     wanted.computeIfAbsent(topic.topicId(), _ -> new LinkedHashSet<>())
                             .add(partition.partitionIndex());
@@ -214,7 +218,7 @@ public final class DescribeShareGroupOffsetsHandler
                 });
     }
 
-    /// @param readCount how many records after the start offset are read already
+    /// @param readCount the number of records after the start offset whose delivery is complete
     private static DescribeShareGroupOffsetsResponsePartition withLag(
             DescribeShareGroupOffsetsResponsePartition partition,
             int readCount,

@@ -8,19 +8,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads the partitions of one answer that are not led here, and where (KIP-951).
+/// Collects, for one response, the leaders and endpoints of the partitions that this broker does
+/// not lead (KIP-951).
 final class LeadersElsewhere {
     private final CurrentLeaders leaders;
     private final String listener;
     private final Map<Integer, Endpoint> endpoints = new LinkedHashMap<>();
 
-    /// @param listener at which the client asks
+    /// @param listener the listener on which the client connected
     LeadersElsewhere(CurrentLeaders leaders, String listener) {
         this.leaders = leaders;
         this.listener = listener;
     }
 
-    /// Whether a client is told the leader with this error.
+    /// Returns whether a partition with this error includes its current leader.
     static boolean isWanted(short errorCode) {
         return errorCode == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()
                 || errorCode == ErrorCode.FENCED_LEADER_EPOCH.code();
@@ -37,7 +38,7 @@ final class LeadersElsewhere {
         return leaders.rack(brokerId);
     }
 
-    /// Those of all leaders that were asked for, by broker.
+    /// Returns the endpoints of all leaders looked up so far, by broker ID.
     Map<Integer, Endpoint> endpoints() {
         return endpoints;
     }

@@ -12,13 +12,14 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// ShareAcknowledge: what a member of a share group has made of the records that it has acquired.
+/// Handles ShareAcknowledge, with which a share group member acknowledges the records that it has
+/// acquired.
 public final class ShareAcknowledgeHandler
         extends ShareMemberHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse> {
     private final ShareFetchService fetches;
 
-    /// @param rights tells what a member may read
-    /// @param isServed whether this cluster has share groups now
+    /// @param rights returns the read permissions of a member
+    /// @param isServed whether share groups are currently enabled in the cluster
     public ShareAcknowledgeHandler(
             ShareFetchService fetches,
             CurrentLeaders leaders,

@@ -12,13 +12,14 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// ShareFetch: records of partitions that this broker leads, for a member of a share group.
+/// Handles ShareFetch, which returns records from this broker's leader partitions to a share group
+/// member.
 public final class ShareFetchHandler
         extends ShareMemberHandler<ShareFetchRequest, ShareFetchResponse> {
     private final ShareFetchService fetches;
 
-    /// @param rights tells what a member may read
-    /// @param isServed whether this cluster has share groups now
+    /// @param rights returns the read permissions of a member
+    /// @param isServed whether share groups are currently enabled in the cluster
     public ShareFetchHandler(
             ShareFetchService fetches,
             CurrentLeaders leaders,

@@ -12,13 +12,14 @@ import dev.odradek.wire.message.ShareGroupHeartbeatRequest;
 import dev.odradek.wire.message.ShareGroupHeartbeatResponse;
 import java.util.function.BooleanSupplier;
 
-/// A member of a share group joins, reports or leaves. Source: Kafka 4.3.1 KafkaApis; KIP-932.
+/// Handles ShareGroupHeartbeat, with which a member of a share group joins, reports its state or
+/// leaves. Source: Kafka 4.3.1 KafkaApis; KIP-932.
 public final class ShareGroupHeartbeatHandler
         implements RequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
     private final BooleanSupplier isServed;
 
-    /// @param isServed whether this cluster has share groups now
+    /// @param isServed whether share groups are currently enabled in the cluster
     public ShareGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
         this.groups = groups;
         this.isServed = isServed;

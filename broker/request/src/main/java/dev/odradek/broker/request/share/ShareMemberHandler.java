@@ -12,18 +12,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What members of share groups ask the leaders of partitions.
+/// The base class for the requests that share group members send to partition leaders.
 abstract class ShareMemberHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
-    /// An id is a UUID as text.
+    /// A member ID is a UUID in text form.
     private static final int MEMBER_ID_LENGTH_MAX = 36;
 
     private final CurrentLeaders leaders;
     private final BiFunction<RequestContext, Q, FetchRights> rights;
     private final BooleanSupplier isServed;
 
-    /// @param rights tells what a member may read
-    /// @param isServed whether this cluster has share groups now
+    /// @param rights returns the read permissions of a member
+    /// @param isServed whether share groups are currently enabled in the cluster
     ShareMemberHandler(
             CurrentLeaders leaders,
             BiFunction<RequestContext, Q, FetchRights> rights,
@@ -33,12 +33,12 @@ abstract class ShareMemberHandler<Q extends Message, R extends Message>
         this.isServed = isServed;
     }
 
-    /// Who asks, as far as the request says it.
+    /// The group and member IDs of a request, which may be absent.
     record Asking(@Nullable String groupId, @Nullable String memberId) {}
 
     abstract Asking asking(Q request);
 
-    /// Has [dev.odradek.broker.share.ShareFetchService] answer.
+    /// Passes the request to [dev.odradek.broker.share.ShareFetchService].
     abstract void ask(
             RequestContext context,
             Q request,
@@ -47,7 +47,7 @@ abstract class ShareMemberHandler<Q extends Message, R extends Message>
             FetchRights allowed,
             Consumer<R> answer);
 
-    /// Tells who leads the partitions that are not led here (KIP-951).
+    /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
     abstract void addLeaders(R response, LeadersElsewhere found);
 
     @Override

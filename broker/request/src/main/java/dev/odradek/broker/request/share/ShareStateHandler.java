@@ -8,10 +8,11 @@ import dev.odradek.groups.sharestate.ShareStateApi;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 
-/// Answers what other brokers ask about share partitions that are coordinated here.
+/// Handles the share state requests of other brokers for the share partitions that this broker
+/// coordinates.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 public final class ShareStateHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     private final ShareStateApi<Q, R, ?, ?> api;

@@ -1,4 +1,4 @@
-/// Handlers for share groups: membership, fetches, acknowledgements and share state.
+/// Handlers for share groups: membership, fetches, acknowledgments and share state.
 @NullMarked
 package dev.odradek.broker.request.share;
 

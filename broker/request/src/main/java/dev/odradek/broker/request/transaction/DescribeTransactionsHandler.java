@@ -10,7 +10,7 @@ import dev.odradek.wire.message.DescribeTransactionsRequest;
 import dev.odradek.wire.message.DescribeTransactionsResponse;
 import java.util.List;
 
-/// Describes transactions by their transactional ids.
+/// Handles DescribeTransactions, which describes transactions by transactional ID.
 public final class DescribeTransactionsHandler
         implements RequestHandler<DescribeTransactionsRequest, DescribeTransactionsResponse> {
     private final CoordinatorRuntime<?> transactions;

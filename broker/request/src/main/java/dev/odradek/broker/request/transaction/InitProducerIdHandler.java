@@ -11,8 +11,8 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
 
-/// InitProducerId: a producer id for an idempotent producer, or what the coordinator of its
-/// transactional id decides.
+/// Handles InitProducerId. An idempotent producer receives a new producer ID directly; a request
+/// with a transactional ID goes to the transaction coordinator.
 public final class InitProducerIdHandler
         implements RequestHandler<InitProducerIdRequest, InitProducerIdResponse> {
     private final ProducerIds producerIds;
@@ -33,7 +33,7 @@ public final class InitProducerIdHandler
             RequestContext context,
             InitProducerIdRequest request,
             Reply<InitProducerIdResponse> reply) {
-        // A producer that has an id has an epoch (KIP-360).
+        // The producer ID and epoch must be both set or both absent (KIP-360).
         if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
             reply.send(failed(ErrorCode.INVALID_REQUEST));
             return;

@@ -11,7 +11,7 @@ import dev.odradek.wire.message.ListTransactionsRequest;
 import dev.odradek.wire.message.ListTransactionsResponse;
 import java.util.List;
 
-/// Lists the transactional ids that this node coordinates.
+/// Handles ListTransactions, which lists the transactional IDs that this node coordinates.
 public final class ListTransactionsHandler
         implements RequestHandler<ListTransactionsRequest, ListTransactionsResponse> {
     private final CoordinatorRuntime<?> transactions;
@@ -42,8 +42,8 @@ public final class ListTransactionsHandler
                                 () -> reply.send(merge(listed))));
     }
 
-    /// While one of the partitions is loaded nothing is listed; one that has just moved is listed
-    /// elsewhere.
+    /// Merges the responses of the shards. If any shard is loading, the whole request fails. A
+    /// shard that has just moved is skipped, because its new coordinator lists its IDs.
     private static ListTransactionsResponse merge(List<ListTransactionsResponse> listed) {
         var response = new ListTransactionsResponse();
         for (ListTransactionsResponse part : listed) {

@@ -29,11 +29,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Commits offsets as a part of a transaction, once its coordinator has agreed. Source: Kafka 4.3.1
-/// KafkaApis; KIP-447, KIP-890.
+/// Handles TxnOffsetCommit, which commits offsets in a transaction after verifying it with the
+/// transaction coordinator. Source: Kafka 4.3.1 KafkaApis; KIP-447, KIP-890.
 public final class TxnOffsetCommitHandler
         implements RequestHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> {
-    /// Older producers take COORDINATOR_LOAD_IN_PROGRESS for a failure (KAFKA-7296).
+    /// Older producers treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
     private static final int LOADING_KNOWN_SINCE = 2;
 
     private final CoordinatorRuntime<?> groups;
@@ -85,8 +85,8 @@ public final class TxnOffsetCommitHandler
                 });
     }
 
-    /// Those partitions that do not exist leave the request, and are returned as the response has
-    /// them.
+    /// Removes the partitions that do not exist from the request, and returns them as error entries
+    /// for the response.
     private Map<String, TxnOffsetCommitResponseTopic> takeUnknown(TxnOffsetCommitRequest request) {
         var unknown = new LinkedHashMap<String, TxnOffsetCommitResponseTopic>();
         for (TxnOffsetCommitRequestTopic topic : request.topics()) {

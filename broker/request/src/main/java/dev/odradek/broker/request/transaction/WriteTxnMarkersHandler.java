@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// WriteTxnMarkers: the coordinator of a transaction has its end written into the partitions that
-/// are led here. Those of groups are written by their shards, which learn by them what is
-/// committed. Source: Kafka 4.3.1 KafkaApis.
+/// Handles WriteTxnMarkers, with which a transaction coordinator writes markers to the partitions
+/// that this broker leads. Markers for `__consumer_offsets` go through the group coordinator's
+/// shards, which need them to apply transactional offset commits. Source: Kafka 4.3.1 KafkaApis.
 public final class WriteTxnMarkersHandler
         implements RequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
     private static final Logger log =
@@ -40,7 +40,7 @@ public final class WriteTxnMarkersHandler
     private final MarkerAppender markers;
     private final int timeoutMs;
 
-    /// @param timeoutMs how long markers may take to be replicated
+    /// @param timeoutMs how long to wait for markers to be replicated
     public WriteTxnMarkersHandler(MarkerAppender markers, int timeoutMs) {
         this.markers = markers;
         this.timeoutMs = timeoutMs;
@@ -51,7 +51,7 @@ public final class WriteTxnMarkersHandler
         return Apis.WRITE_TXN_MARKERS;
     }
 
-    /// Has the coordinator send the markers again.
+    /// Returns REQUEST_TIMED_OUT, which makes the coordinator resend the markers.
     @Override
     public WriteTxnMarkersResponse failure(WriteTxnMarkersRequest request, short version) {
         return api().errorReply(request, version, ErrorCode.REQUEST_TIMED_OUT);
@@ -85,8 +85,8 @@ public final class WriteTxnMarkersHandler
         answer.allStarted();
     }
 
-    /// The answer to one request, given when the last marker is replicated or the time is up.
-    @OwnedBy("the event loop of the connection")
+    /// The response to one request. It is sent when the last marker is replicated, or on timeout.
+    @OwnedBy("the connection's event loop")
     private final class Answer {
         private final RequestContext context;
         private final Reply<WriteTxnMarkersResponse> reply;
@@ -101,7 +101,7 @@ public final class WriteTxnMarkersHandler
             this.reply = reply;
         }
 
-        /// A marker on its way.
+        /// A marker that is being written or replicated.
         private final class Written implements CommitWaiter {
             private final WritableTxnMarkerPartitionResult result;
             private Runnable abandon = () -> {};
@@ -117,7 +117,7 @@ public final class WriteTxnMarkersHandler
                     return;
                 }
                 if (!context.loop().tryExecute(() -> decided(this, error))) {
-                    log.debug("{} has ended with its loop", context.connection());
+                    log.debug("Dropped a WriteTxnMarkers result for {} because its event loop has" + " shut down", context.connection());
                 }
             }
         }
