@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /// @param <A> the per-partition result
 @OwnedBy("any thread")
 final class ShareStateAsker<Q extends Message, R extends Message, P, A> {
-    private static final Logger log = LoggerFactory.getLogger(ShareStateAsker.class);
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.coordinator.ShareStateAsker");
 
     private static final long PAUSE_MS_FIRST = 20;
     private static final long PAUSE_MS_LAST = 1_000;
