@@ -10,17 +10,17 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.function.Consumer;
 
-/// The controller that is active now: this process's own, or another node's. A request follows the
-/// leadership until it is answered or its time is up, so that whoever asks hears of a change of
-/// controllers as a delay.
+/// A channel to the currently active controller, in this process or on another node. A request
+/// follows leadership changes until it gets a response or times out, so callers see a controller
+/// failover only as a delay.
 ///
-/// What this broker asks goes as it is; what its clients ask goes in an envelope. What came in
-/// through a controller's listener is never passed on: whoever asked there looks for the active
-/// controller itself.
+/// The broker's own requests are sent directly; client requests are wrapped in an envelope.
+/// Requests received on a controller listener are never forwarded, because such clients find the
+/// active controller themselves.
 ///
-/// Errors: REQUEST_TIMED_OUT when no controller answered in time, and the request may have been
-/// carried out; UNSUPPORTED_VERSION when the controller does not know it; UNKNOWN_SERVER_ERROR when
-/// it refuses to be asked by this broker.
+/// Errors: REQUEST_TIMED_OUT if no controller responded in time, in which case the request may have
+/// taken effect; UNSUPPORTED_VERSION if the controller does not support the request;
+/// UNKNOWN_SERVER_ERROR if it rejects forwarding by this broker.
 ///
 /// Source: Kafka 4.3.1 NodeToControllerChannelManagerImpl, ForwardingManager.
 public final class ActiveController implements ControllerChannel {
@@ -31,8 +31,8 @@ public final class ActiveController implements ControllerChannel {
     private final Clock clock;
     private final int sessionTimeoutMs;
 
-    /// @param local the controller within this process; on a node without one it is never asked
-    /// @param queue owns the requests in flight: the control loop
+    /// @param local the controller in this process; never called on a node without one
+    /// @param queue the control loop, which owns the requests in flight
     /// @param sessionTimeoutMs `broker.session.timeout.ms`
     public ActiveController(
             LeaderView leader,

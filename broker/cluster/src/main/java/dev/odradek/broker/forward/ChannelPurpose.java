@@ -3,15 +3,15 @@ package dev.odradek.broker.forward;
 import dev.odradek.broker.peer.Purposes;
 import dev.odradek.wire.ApiKey;
 
-/// Requests that share a connection to the controller. Answers come in the order of the requests,
-/// so that what keeps this broker alive must not wait behind what clients ask for.
+/// A class of requests that share a connection to the controller. Responses arrive in request
+/// order, so heartbeats must not share a connection with client requests.
 ///
-/// @param name names the channel
-/// @param timeoutMs how long a request may take in all, however many controllers are asked
+/// @param name the channel name
+/// @param timeoutMs the total time that a request may take, across all attempts
 record ChannelPurpose(String name, int timeoutMs) {
     private static final int CLIENTS_MS = 60_000;
 
-    /// Source of the times: Kafka 4.3.1 BrokerServer, and what it gives to its
+    /// Source of the timeouts: the values that BrokerServer in Kafka 4.3.1 passes to its
     /// NodeToControllerChannelManagers.
     ///
     /// @param sessionTimeoutMs `broker.session.timeout.ms`

@@ -13,27 +13,27 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A request on its way to whoever is the active controller.
+/// A request in flight to the active controller, retried across controller failovers.
 ///
 /// ```
-///   LOOKING --somebody leads--> ASKING --answer--> ANSWERED
-///      ^                          |
-///      \--lost, not the active one, or another leads by now
+///   FINDING --leader known--> SENT --response--> COMPLETED
+///      ^                        |
+///      \--connection lost, NOT_CONTROLLER, or leader changed
 /// ```
-@OwnedBy("the queue it was given")
+@OwnedBy("the queue passed to the constructor")
 final class ControllerCall<Q extends Message, R extends Message> {
     private static final Logger log = LoggerFactory.getLogger(ControllerCall.class);
     private static final long NANOS_PER_MS = 1_000_000;
 
-    // How long after a try in vain the next one comes.
+    // Bounds of the backoff after a failed attempt.
     private static final long RETRY_FIRST_MS = 10;
     private static final long RETRY_LAST_MS = 100;
 
-    /// How often somebody who waits for an answer looks whether the one he asked still leads. A
-    /// process that hangs keeps its connections.
+    /// How often a pending request checks that its controller is still the leader. A hung process
+    /// keeps its connections open.
     private static final long LOOK_MS = 200;
 
-    /// Longest wait for one controller. Source: `controller.socket.timeout.ms` and its default.
+    /// The timeout of a single attempt. Source: `controller.socket.timeout.ms` and its default.
     private static final long ASK_MS_MAX = 30_000;
 
     private final LeaderView leader;
@@ -46,7 +46,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private final Consumer<R> onAnswer;
     private final long deadlineNanos;
 
-    /// Shared with the controller here, which answers on a queue of its own.
+    /// Shared with the local controller, which responds on its own queue.
     private final AtomicBoolean answered = new AtomicBoolean();
 
     private final ExponentialBackoff backoff =
@@ -73,7 +73,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         this.deadlineNanos = clock.nanoTime() + purpose.timeoutMs() * NANOS_PER_MS;
     }
 
-    /// Any thread.
+    /// Starts the call. May be called on any thread.
     void begin() {
         if (leader.isHere()) {
             askLocal();
@@ -84,7 +84,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
 
     private void onQueue(Runnable task) {
         if (!queue.tryExecute(task)) {
-            // The node stops, and nothing else runs there any more.
+            // The node is shutting down, and the queue runs no more tasks.
             refuse(ErrorCode.REQUEST_TIMED_OUT);
         }
     }
@@ -101,7 +101,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         }
         PeerAddress address = leader.elsewhere();
         if (address == null) {
-            again("no controller is known");
+            again("no active controller is known");
             return;
         }
         int number = ++tries;
@@ -112,7 +112,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
         watch(number, address);
     }
 
-    /// Asks the controller here, which answers once, whatever happens to its leadership.
+    /// Sends the request to the local controller, which responds exactly once even if it loses
+    /// leadership.
     private void askLocal() {
         request.askHere(
                 local,
@@ -137,7 +138,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         }
     }
 
-    /// Turns to another controller when the one that was asked does not lead any more.
+    /// Resends the request if another controller has become the leader since it was sent.
     private void watch(int number, PeerAddress asked) {
         queue.schedule(
                 LOOK_MS,
@@ -147,7 +148,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
                     }
                     PeerAddress now = leader.elsewhere();
                     if (leader.isHere() || (now != null && !now.equals(asked))) {
-                        log.debug("{} is asked again, of another controller", request.api());
+                        log.debug("Resending {} request because the active controller changed", request.api());
                         tries++;
                         look();
                     } else {
@@ -160,7 +161,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
         if (answered.get()) {
             return;
         }
-        log.debug("{} has to be asked again: {}", request.api(), reason);
+        log.debug("Retrying {} request to the controller: {}", request.api(), reason);
         queue.schedule(backoff.onFailure(), this::look);
     }
 
@@ -168,7 +169,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
         answer(request.api().errorReply(request.message(), request.apiVersion(), error));
     }
 
-    /// The first answer counts: an old controller's may come when another has been asked.
+    /// Only the first response counts, because a former controller may respond after the request
+    /// was resent.
     private void answer(R response) {
         if (answered.compareAndSet(false, true)) {
             onAnswer.accept(response);

@@ -13,22 +13,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/// The way to the active controller, wherever it is.
+/// A channel to the active controller, wherever it runs.
 public interface ControllerChannel {
     BugLog bugs = new BugLog(LoggerFactory.getLogger(ControllerChannel.class));
 
-    /// Passes a request on; from any thread. `reply` gets exactly one response, on any thread.
+    /// Sends a request from any thread. The callback receives exactly one response, on any thread.
     <Q extends Message, R extends Message> void send(
             Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply);
 
-    /// Passes on what came in through a listener, in the name of whoever asked; otherwise as
-    /// [#send].
+    /// Forwards a request received on a listener, on behalf of its sender. Otherwise like [#send].
     default <Q extends Message, R extends Message> void forward(
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
         send(api, ForwardedHandler.controllerContext(origin), request, reply);
     }
 
-    /// Of a node without a controller: nothing is asked within this process.
+    /// The local channel of a node without a controller. Always responds with NOT_CONTROLLER.
     ControllerChannel NONE =
             new ControllerChannel() {
                 @Override
@@ -40,14 +39,15 @@ public interface ControllerChannel {
                 }
             };
 
-    /// A channel whose answers wait until this broker has applied what they tell of: who creates a
-    /// topic through it finds it here at once. They do not wait for ever: a change of thousands of
-    /// partitions is answered before all of them are served.
+    /// Returns a channel that delays each response until this broker has applied the resulting
+    /// metadata, so that a client that creates a topic finds it on this broker immediately. The
+    /// delay is bounded: a change to thousands of partitions gets its response before all of them
+    /// are served.
     ///
-    /// @param applied completes when this broker has applied all that the controller has committed
-    ///   by now
-    /// @param timers where patience ends
-    /// @param patienceMs at most how long an answer waits
+    /// @param applied completes when this broker has applied everything that the controller has
+    ///   committed so far
+    /// @param timers runs the timeout
+    /// @param patienceMs the maximum delay of a response
     static ControllerChannel settled(
             ControllerChannel channel,
             Supplier<CompletableFuture<Void>> applied,

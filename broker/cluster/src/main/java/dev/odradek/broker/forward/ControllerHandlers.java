@@ -11,16 +11,16 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// The handlers of what the active controller decides.
+/// Creates the handlers for requests that the active controller processes.
 public final class ControllerHandlers {
     private ControllerHandlers() {}
 
-    /// One handler for each row of [ControllerApis] that passes the request on as it is: those of
-    /// clients on all listeners, those of nodes on the controllers' alone.
+    /// Returns a forwarding handler for each entry of [ControllerApis]. Client APIs are served on
+    /// all listeners, inter-node APIs only on controller listeners.
     ///
-    /// @param others handlers of the node; an API with one of its own there is left out
-    /// @param forClients the way to the controller for what clients ask
-    /// @param forNodes the same for what nodes ask
+    /// @param others the node's other handlers; APIs that they already serve are skipped
+    /// @param forClients the controller channel for client requests
+    /// @param forNodes the controller channel for inter-node requests
     public static List<RequestHandler<?, ?>> of(
             List<RequestHandler<?, ?>> others,
             ControllerChannel forClients,

@@ -3,16 +3,17 @@ package dev.odradek.broker.forward;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 
-/// What came of asking one controller.
+/// The outcome of one attempt to send a request to a controller.
 ///
 /// @param <R> the response
 sealed interface ControllerReply<R extends Message> {
-    /// It answered.
+    /// The controller responded.
     record Answer<R extends Message>(R response) implements ControllerReply<R> {}
 
-    /// It was not the active controller, or nobody knows what it did: the active one must be asked.
+    /// The controller was not active, or the outcome is unknown. The request must be resent to the
+    /// active controller.
     record Retry<R extends Message>(String reason) implements ControllerReply<R> {}
 
-    /// Asking again would not help.
+    /// The request failed with a non-retriable error.
     record Refused<R extends Message>(ErrorCode error) implements ControllerReply<R> {}
 }

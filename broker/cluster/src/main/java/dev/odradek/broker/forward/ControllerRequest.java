@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the controller is asked, and how another node is asked it.
+/// A request to the controller, and how to send it locally or to another node.
 ///
 /// @param <Q> the request
 /// @param <R> the response
@@ -25,18 +25,17 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
 
     Q message();
 
-    /// Version of the request.
     short apiVersion();
 
-    /// Asks the controller within this process.
+    /// Sends the request to the controller in this process.
     void askHere(ControllerChannel controller, Consumer<R> onResponse);
 
-    /// Asks another node.
+    /// Sends the request to another node.
     ///
-    /// @param onReply called once, on the channel's loop
+    /// @param onReply called once, on the channel's event loop
     void ask(PeerChannel channel, int timeoutMs, Consumer<ControllerReply<R>> onReply);
 
-    /// What this broker wants to know: sent as it is.
+    /// A request from this broker itself, sent directly.
     record OfBroker<Q extends Message, R extends Message>(
             Api<Q, R> api, ControllerContext context, Q message)
             implements ControllerRequest<Q, R> {
@@ -76,7 +75,7 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
         }
     }
 
-    /// What a client of this broker wants to know: sent in an envelope.
+    /// A request from a client of this broker, sent in an envelope.
     record OfClient<Q extends Message, R extends Message>(
             Api<Q, R> api, RequestContext origin, Q message) implements ControllerRequest<Q, R> {
         @Override
@@ -111,7 +110,7 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
                                     }));
         }
 
-        /// An error in the envelope is between the two nodes, and nothing a client could act on.
+        /// An envelope-level error concerns the two nodes; the client cannot act on it.
         private ControllerReply<R> read(
                 ForwardedRequest<Q, R> forwarded, EnvelopeResponse envelope) {
             ErrorCode error = ErrorCode.of(envelope.errorCode());
@@ -120,7 +119,7 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
                 case NOT_CONTROLLER -> new ControllerReply.Retry<>("not the active controller");
                 case UNSUPPORTED_VERSION -> new ControllerReply.Refused<>(error);
                 case NONE ->
-                        response == null ? broken("nothing in it") : unwrap(forwarded, response);
+                        response == null ? broken("the envelope response contains no data") : unwrap(forwarded, response);
                 default -> broken(error.toString());
             };
         }
@@ -134,7 +133,7 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
         }
 
         private ControllerReply<R> broken(String why) {
-            log.warn("The controller did not take a forwarded {} request: {}", api, why);
+            log.warn("Failed to forward {} request to the controller, returning" + " UNKNOWN_SERVER_ERROR: {}", api, why);
             return new ControllerReply.Refused<>(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }

@@ -13,16 +13,16 @@ import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/// A client's request as a broker passes it on to the controller: header and body as the client
-/// sent them, and who the client is.
+/// Wraps and unwraps the client requests that a broker forwards to the controller. An envelope
+/// holds the client's request header and body, and the client's principal and address.
 ///
 /// Source: KIP-590; Kafka 4.3.1 ForwardingManager.
 final class Envelope {
     private Envelope() {}
 
-    /// Puts a request into an envelope.
+    /// Wraps a request in an envelope.
     ///
-    /// @param version of the embedded request
+    /// @param version the version of the embedded request
     static <Q extends Message> EnvelopeRequest wrap(
             Api<Q, ?> api, short version, RequestContext origin, Q request) {
         var writer = new MessageWriter(Unpooled.buffer());
@@ -43,16 +43,16 @@ final class Envelope {
                 .clientHostAddress(origin.clientAddress().getAddress());
     }
 
-    /// The response within.
+    /// Decodes the embedded response.
     ///
-    /// @throws MalformedMessageException when it is none to the request that `origin` is of
+    /// @throws MalformedMessageException if it is not a valid response to the request of `origin`
     static <R extends Message> R unwrap(
             Api<?, R> api, short version, RequestContext origin, byte[] response) {
         var reader = new MessageReader(Unpooled.wrappedBuffer(response));
         int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
         if (answered != origin.correlationId()) {
             throw new MalformedMessageException(
-                    0, "answer to request " + answered + " instead of " + origin.correlationId());
+                    0, "response has correlation ID " + answered + " instead of " + origin.correlationId());
         }
         return api.readResponse(reader, version);
     }

@@ -28,12 +28,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Answers what a client asked of a broker and the broker passes on: opens the envelope, and has
-/// the request within handled as if the client had asked here.
+/// Handles a client request forwarded by a broker: unwraps the envelope and dispatches the embedded
+/// request as if the client had sent it directly.
 ///
-/// An error in the envelope itself says that something is wrong between the two nodes; what is
-/// wrong with the request is said in the response within. The exception is NOT_CONTROLLER, which is
-/// lifted to the envelope, for the broker to ask another node.
+/// An envelope-level error indicates a problem between the two nodes; errors of the request itself
+/// are in the embedded response. The exception is NOT_CONTROLLER, which is lifted to the envelope
+/// so that the broker retries on another node.
 ///
 /// Source: KIP-590; Kafka 4.3.1 ControllerApis, EnvelopeUtils, RequestChannel.
 public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, EnvelopeResponse> {
@@ -42,13 +42,13 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
     private final RequestDispatcher dispatcher;
     private final Function<String, @Nullable NamedClients> named;
 
-    /// @param dispatcher has this handler among its own
+    /// @param dispatcher the dispatcher in which this handler is installed
     public EnvelopeHandler(RequestDispatcher dispatcher) {
         this(dispatcher, _ -> null);
     }
 
-    /// @param named who names the clients of a listener, where that is a class of the user's: it
-    ///   wrote the principals in envelopes as well
+    /// @param named returns the custom principal builder of a listener, or null if it has none; the
+    ///   same builder serialized the principals in envelopes
     public EnvelopeHandler(
             RequestDispatcher dispatcher, Function<String, @Nullable NamedClients> named) {
         this.dispatcher = dispatcher;
@@ -129,7 +129,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
         reply.send(new EnvelopeResponse().errorCode(error.code()));
     }
 
-    /// Puts the answer to the request within into the envelope's.
+    /// Wraps the response to the embedded request in the envelope response.
     private record Within(Reply<EnvelopeResponse> reply) implements ResponseSlot {
         @Override
         public void begins(RequestContext context, Message request) {
@@ -138,7 +138,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
 
         @Override
         public void releaseFrame() {
-            // It is the envelope's copy.
+            // The frame is the envelope's own copy, so there is nothing to release.
         }
 
         @Override

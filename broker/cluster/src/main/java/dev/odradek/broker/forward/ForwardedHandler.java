@@ -9,7 +9,7 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
 
-/// Answers what only the active controller can answer, by asking it.
+/// Handles a request by forwarding it to the active controller.
 ///
 /// @param <Q> the request
 /// @param <R> the response
@@ -36,7 +36,7 @@ public final class ForwardedHandler<Q extends Message, R extends Message>
         return listeners;
     }
 
-    /// What brokers pass on is what clients ask of them.
+    /// Brokers forward only the APIs that clients can send to them.
     @Override
     public boolean isForwardable() {
         return listeners.contains(ListenerRole.BROKER);
@@ -47,8 +47,8 @@ public final class ForwardedHandler<Q extends Message, R extends Message>
         controller.forward(api, context, request, reply::send);
     }
 
-    /// What the controller is told of where the request came from. What came in through a broker's
-    /// listener counts as forwarded by that broker, as does what it put into an envelope.
+    /// Returns the origin of a request as the controller sees it. A request counts as forwarded if
+    /// it arrived on a broker listener or in an envelope.
     public static ControllerContext controllerContext(RequestContext context) {
         return new ControllerContext(
                 context.apiVersion(),

@@ -9,7 +9,7 @@ import dev.odradek.wire.message.DefaultPrincipalData;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/// A principal as bytes in an envelope: an int16 version, then `DefaultPrincipalData`.
+/// Serializes the principal in an envelope: an int16 version followed by `DefaultPrincipalData`.
 ///
 /// Source: KIP-590; Kafka 4.3.1 DefaultKafkaPrincipalBuilder.
 final class ForwardedPrincipal {
@@ -26,7 +26,7 @@ final class ForwardedPrincipal {
         return ByteBufUtil.getBytes(writer.buffer());
     }
 
-    /// @throws MalformedMessageException when the bytes are no principal
+    /// @throws MalformedMessageException if the bytes are not a valid principal
     static Principal read(byte[] bytes) {
         var reader = new MessageReader(Unpooled.wrappedBuffer(bytes));
         try {

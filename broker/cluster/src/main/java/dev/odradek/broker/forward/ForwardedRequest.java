@@ -15,7 +15,7 @@ import dev.odradek.wire.message.UpdateFeaturesResponse;
 ///
 /// The client chose its version from what this broker supports, and the controller may be an older
 /// release. The request is then forwarded at the controller's highest version.
-@OwnedBy("the channel's loop")
+@OwnedBy("the channel's event loop")
 final class ForwardedRequest<Q extends Message, R extends Message>
         implements PeerChannel.RequestForm<EnvelopeRequest> {
     private static final short FEATURE_RESULTS_UNTIL = 1;
@@ -46,7 +46,7 @@ final class ForwardedRequest<Q extends Message, R extends Message>
         return Envelope.wrap(api, version, origin, request);
     }
 
-    /// Whether the controller lacks the client's version.
+    /// Whether the controller does not support the client's version.
     boolean isDowngraded() {
         return version < origin.apiVersion();
     }

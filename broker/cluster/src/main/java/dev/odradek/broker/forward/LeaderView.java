@@ -7,24 +7,25 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where this node believes the active controller to be: where the metadata quorum's leader is.
+/// This node's view of the active controller, which is the leader of the metadata quorum.
 ///
-/// @param nodeId this node
-/// @param listener name of the listener that this node's controllers use
-/// @param leader who leads; any thread
-/// @param endpoints where the leader listens, empty while that is not known; any thread
+/// @param nodeId the ID of this node
+/// @param listener the name of the controller listener that this node uses
+/// @param leader the current leader; called on any thread
+/// @param endpoints the leader's endpoints, empty while unknown; called on any thread
 public record LeaderView(
         int nodeId,
         String listener,
         Supplier<LeaderAndEpoch> leader,
         Supplier<List<QuorumEndpoint>> endpoints) {
 
-    /// Whether this node leads.
+    /// Whether this node is the leader.
     boolean isHere() {
         return leader.get().isLeader(nodeId);
     }
 
-    /// Null while nobody leads, or nobody knows where, or when this node leads.
+    /// Returns the leader's address, or null if the leader or its address is unknown or this node
+    /// is the leader.
     @Nullable PeerAddress elsewhere() {
         LeaderAndEpoch known = leader.get();
         List<QuorumEndpoint> listens = endpoints.get();

@@ -11,8 +11,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The controller within this process, and of the metadata quorum what is asked in the same way:
-/// who takes part in it.
+/// A channel to the controller in this process. Quorum APIs, such as voter changes, go to the local
+/// metadata quorum replica instead.
 public final class LocalController implements ControllerChannel {
     private static final Map<ApiKey, QuorumApi<?, ?>> OF_QUORUM = new EnumMap<>(ApiKey.class);
 
@@ -24,7 +24,7 @@ public final class LocalController implements ControllerChannel {
     private final QuorumRequests quorum;
     private final String listener;
 
-    /// @param listener name of the listener that controllers use among themselves
+    /// @param listener the name of the listener that controllers use to reach each other
     public LocalController(Controller controller, QuorumRequests quorum, String listener) {
         this.controller = controller;
         this.quorum = quorum;
@@ -34,7 +34,7 @@ public final class LocalController implements ControllerChannel {
     @Override
     public <Q extends Message, R extends Message> void send(
             Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-        @SuppressWarnings("unchecked") // a row keeps both types together
+        @SuppressWarnings("unchecked") // The entry for an API key has that API's request and response types.
         var row = (QuorumApi<Q, R>) OF_QUORUM.get(api.key());
         if (row == null) {
             controller.submit(api, context, request, reply);

@@ -4,13 +4,13 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
 import dev.odradek.wire.message.DescribeQuorumResponse;
 
-/// Tells whether whoever gave a response was not the active controller, so that another one has to
-/// be asked.
+/// Detects responses from a node that is not the active controller, whose requests must be retried
+/// on another node.
 final class NotController {
     private NotController() {}
 
     static boolean isSaidBy(Message response) {
-        // The metadata quorum speaks of its leader as of that of any partition.
+        // The metadata quorum uses the same error as any partition that is not the leader.
         return response.hasErrorCode(ErrorCode.NOT_CONTROLLER.code())
                 || (response instanceof DescribeQuorumResponse
                         && response.hasErrorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code()));

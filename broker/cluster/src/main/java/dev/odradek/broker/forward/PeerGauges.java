@@ -11,12 +11,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What a node sends to others, under the names of Kafka's clients within a node. They have no
-/// threads of their own here, so nothing is told of these.
+/// Metrics of a node's outgoing connections, under the names of Kafka's internal clients. These
+/// channels have no threads of their own, so the I/O thread metrics are omitted.
 public final class PeerGauges {
     private PeerGauges() {}
 
-    /// @param controllers the way to controllers, which may be the same as that to brokers
+    /// @param controllers the channels to controllers; may be the same as `brokers`
     public static void add(
             Metrics metrics, BrokerConfig config, PeerChannels controllers, PeerChannels brokers) {
         add(metrics, "raft-channel-metrics", controllers.meters(Purposes.RAFT));

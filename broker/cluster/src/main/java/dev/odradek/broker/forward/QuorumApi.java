@@ -8,21 +8,22 @@ import dev.odradek.wire.message.Apis;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// One thing that can be asked of the metadata quorum itself.
+/// An API that the metadata quorum itself serves.
 ///
-/// @param isForClients whether clients may ask any node, which passes it on to the quorum's leader
-/// @param call the quorum's method
+/// @param isForClients whether clients may send it to any node, which forwards it to the quorum
+///   leader
+/// @param call the quorum method that handles it
 /// @param <Q> the request
 /// @param <R> the response
 record QuorumApi<Q extends Message, R extends Message>(
         Api<Q, R> api, boolean isForClients, Call<Q, R> call) {
 
-    /// Asks the quorum; the answer may come on any thread.
+    /// Invokes the quorum. The response may arrive on any thread.
     interface Call<Q, R> {
         void ask(QuorumRequests quorum, Q request, RequestOrigin origin, Consumer<R> onDone);
     }
 
-    /// The table of all of them.
+    /// All quorum APIs.
     static final List<QuorumApi<?, ?>> ALL =
             List.of(
                     new QuorumApi<>(Apis.VOTE, false, QuorumRequests::vote),

@@ -20,16 +20,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata quorum's way to its other replicas: one channel for each address.
-///
-/// Threads: any.
+/// Sends the metadata quorum's requests to its other replicas, with one channel per address.
+/// Thread-safe.
 public final class QuorumChannels implements QuorumPeers {
     private final PeerChannels channels;
     private final String listener;
     private final int timeoutMs;
 
-    /// @param listener name of the listener that this node's controllers use; of a replica that has
-    ///   none of that name, the first is used
+    /// @param listener the name of the controller listener that this node uses; for a replica
+    ///   without such a listener, its first is used
     /// @param timeoutMs `controller.quorum.request.timeout.ms`
     public QuorumChannels(PeerChannels channels, String listener, int timeoutMs) {
         this.channels = channels;
@@ -42,7 +41,7 @@ public final class QuorumChannels implements QuorumPeers {
             int to, List<QuorumEndpoint> endpoints, Message request, Consumer<Outcome> onDone) {
         ApiKey key = ApiKey.of(request.apiKey());
         if (key == null) {
-            throw new IllegalArgumentException("no request: " + request);
+            throw new IllegalArgumentException("Not a request: " + request);
         }
         QuorumEndpoint endpoint = choose(endpoints, listener);
         PeerChannel channel =
@@ -50,9 +49,9 @@ public final class QuorumChannels implements QuorumPeers {
         send(channel, Apis.of(key), request, onDone);
     }
 
-    /// The endpoint whose listener has this name, else the first.
+    /// Returns the endpoint with this listener name, or the first endpoint if none matches.
     ///
-    /// @param endpoints at least one
+    /// @param endpoints must not be empty
     public static QuorumEndpoint choose(List<QuorumEndpoint> endpoints, String listener) {
         for (QuorumEndpoint endpoint : endpoints) {
             if (endpoint.listener().equals(listener)) {
@@ -62,7 +61,7 @@ public final class QuorumChannels implements QuorumPeers {
         return endpoints.getFirst();
     }
 
-    @SuppressWarnings("unchecked") // the API was found by the request's own key
+    @SuppressWarnings("unchecked") // The API was looked up by the request's own key.
     private <Q extends Message, R extends Message> void send(
             PeerChannel channel, Api<Q, R> api, Message request, Consumer<Outcome> onDone) {
         channel.send(
@@ -80,8 +79,8 @@ public final class QuorumChannels implements QuorumPeers {
                                 }));
     }
 
-    /// The response with copies of its records: the quorum looks at them on its own queue, when the
-    /// frame is gone.
+    /// Replaces the records in the response with copies, because the quorum reads them on its own
+    /// queue after the frame is released.
     private static Message kept(Message response) {
         switch (response) {
             case FetchResponse fetched ->
@@ -95,7 +94,7 @@ public final class QuorumChannels implements QuorumPeers {
                                     partition.unalignedRecords(
                                             copyOf(partition.unalignedRecords())));
             default -> {
-                // It holds copies already.
+                // Other responses hold no views of the frame.
             }
         }
         return response;

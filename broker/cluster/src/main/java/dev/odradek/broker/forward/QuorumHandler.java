@@ -10,7 +10,7 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
 
-/// Answers one kind of request that the metadata quorum itself understands.
+/// Handles one API of the metadata quorum.
 record QuorumHandler<Q extends Message, R extends Message>(
         QuorumApi<Q, R> row, QuorumRequests quorum) implements RequestHandler<Q, R> {
     @Override

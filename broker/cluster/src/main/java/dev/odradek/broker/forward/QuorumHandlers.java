@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// The requests that voters, observers and administrators send to the metadata quorum.
+/// Creates the handlers for requests from voters, observers and administrators to the metadata
+/// quorum.
 public final class QuorumHandlers {
     private QuorumHandlers() {}
 
-    /// One handler per API and kind of listener. What administrators ask of a broker goes on to the
-    /// quorum's leader.
+    /// Returns one handler per API and listener role. Admin requests received by a broker are
+    /// forwarded to the quorum leader.
     ///
-    /// @param quorum what the quorum that this node is part of can be asked
+    /// @param quorum this node's replica of the metadata quorum
     public static List<RequestHandler<?, ?>> of(
             QuorumRequests quorum, ControllerChannel controller) {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Tries the addresses of a node in turn, for some minutes, until one takes a connection.
-@OwnedBy("the loop it was given")
+/// Tries the addresses of a node in turn, for a few minutes, until one accepts a connection.
+@OwnedBy("the event loop passed to the constructor")
 final class AddressSearch implements PeerEvents {
     private static final long FIRST_RETRY_MS = 100;
     private static final int ROUNDS_MAX = 12;
@@ -25,8 +25,8 @@ final class AddressSearch implements PeerEvents {
     private @Nullable PeerConnection connection;
     private int tried;
 
-    /// @param addresses at least one
-    /// @param onFound runs on the loop, once at most
+    /// @param addresses must not be empty
+    /// @param onFound runs on the event loop, at most once
     AddressSearch(
             Peers peers,
             TaskQueue loop,
@@ -38,7 +38,7 @@ final class AddressSearch implements PeerEvents {
         this.onFound = onFound;
     }
 
-    /// Any thread.
+    /// Starts the search. May be called on any thread.
     void begin() {
         loop.tryExecute(this::connect);
     }
@@ -61,7 +61,7 @@ final class AddressSearch implements PeerEvents {
 
     @Override
     public void onFrame(ByteBuf frame) {
-        // Nothing was asked.
+        // No request is sent, so no response is expected.
     }
 
     @Override

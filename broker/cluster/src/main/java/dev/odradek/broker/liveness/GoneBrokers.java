@@ -17,26 +17,28 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Finds out that the process of a broker is gone, long before its session ends: the connection on
-/// which it sent its heartbeats ends, and at its address nobody listens any more. A process that
-/// hangs or is cut off still has both, and is left to its session; so is one that never could be
-/// reached from this node.
+/// Detects that a broker process has exited, long before its session expires: the connection that
+/// carried its heartbeats closes, and its address refuses connections. A hung or partitioned
+/// process shows neither sign and is left to the session timeout, as is a broker that this node has
+/// never been able to reach.
 ///
-/// Of brokers of another make connections are not watched, since those may end in their lives, too.
+/// Connections from other broker implementations are not watched, because a live broker may close
+/// them.
 ///
-/// Thread-safe: who came on which connection is in a concurrent map; each probe has a loop.
+/// Thread-safe: the broker of each connection is kept in a concurrent map, and each probe runs on
+/// one event loop.
 public final class GoneBrokers {
-    /// Told that a process is gone.
+    /// Notified when a broker process has exited.
     @FunctionalInterface
     public interface OnGone {
-        /// On a loop of the network: must not block.
+        /// Called on a network event loop; must not block.
         ///
-        /// @param brokerEpoch of the registration whose address was looked at
-        /// @param sinceMs [Clock#monotonicMs] when that began
+        /// @param brokerEpoch the epoch of the registration whose address was probed
+        /// @param sinceMs [Clock#monotonicMs] when the probe started
         void brokerIsGone(int brokerId, long brokerEpoch, long sinceMs);
     }
 
-    /// A broker as it named itself on a connection.
+    /// The broker ID and epoch last accepted on a connection.
     private record Caller(int brokerId, long brokerEpoch) {}
 
     private final Peers peers;
@@ -46,8 +48,8 @@ public final class GoneBrokers {
     private final ProvenAddresses addresses;
     private final Map<ConnectionState, Caller> callers = new ConcurrentHashMap<>();
 
-    /// @param image who is registered; any thread
-    /// @param listener that brokers use among themselves
+    /// @param image supplies the broker registrations; called on any thread
+    /// @param listener the inter-broker listener name
     public GoneBrokers(
             Peers peers,
             Clock clock,
@@ -61,15 +63,16 @@ public final class GoneBrokers {
         this.addresses = new ProvenAddresses(peers, listener);
     }
 
-    /// Registrations have changed: finds out, while the brokers live, where they can be reached.
-    /// Any thread.
+    /// Finds a reachable address for each changed, unfenced broker while it is still alive. May be
+    /// called on any thread.
     public void onBrokers(ImageDelta delta) {
         for (Optional<BrokerRegistration> broker : delta.brokers().values()) {
             broker.filter(each -> !each.fenced()).ifPresent(addresses::seek);
         }
     }
 
-    /// The same handlers; what they answer to registrations and heartbeats is watched.
+    /// Returns the handlers, with those for broker registration and heartbeats wrapped so that
+    /// their responses are observed.
     public List<RequestHandler<?, ?>> watch(List<RequestHandler<?, ?>> handlers) {
         List<RequestHandler<?, ?>> watched = new ArrayList<>();
         for (RequestHandler<?, ?> handler : handlers) {
@@ -83,9 +86,9 @@ public final class GoneBrokers {
         return watched;
     }
 
-    /// Looks after every broker that is not fenced. A controller that becomes active has heard
-    /// nothing of them yet, and may owe its office to the end of a process that was a broker, too.
-    /// Any thread.
+    /// Probes every unfenced broker. A newly active controller has received no heartbeats yet, and
+    /// may have been elected because a process that was also a broker exited. May be called on any
+    /// thread.
     public void lookAtAll() {
         for (BrokerRegistration broker : image.get().brokers().values()) {
             if (!broker.fenced()) {
@@ -94,7 +97,8 @@ public final class GoneBrokers {
         }
     }
 
-    /// A broker has been heard of on this connection; any thread.
+    /// Records an accepted registration or heartbeat on this connection. May be called on any
+    /// thread.
     void heard(ConnectionState connection, int brokerId, long brokerEpoch) {
         if (!connection.software().name().equals(PeerChannels.SOFTWARE_NAME)) {
             return;

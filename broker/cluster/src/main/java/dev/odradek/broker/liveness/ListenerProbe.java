@@ -9,12 +9,12 @@ import dev.odradek.base.task.TaskQueue;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether anybody listens at an address, by connecting to it. A process that ends may
-/// close its connections before its listener: so a connection that is taken and ends at once says
-/// nothing, and is tried again.
-@OwnedBy("the loop it was given")
+/// Checks whether a process listens at an address by connecting to it. An exiting process may close
+/// its connections before its listener, so a connection that is accepted and closed immediately is
+/// inconclusive and is retried.
+@OwnedBy("the event loop passed to the constructor")
 final class ListenerProbe implements PeerEvents {
-    /// Who keeps a connection for so long is alive.
+    /// A process that keeps a connection open this long is considered alive.
     private static final long ALIVE_MS = 500;
 
     private static final long RETRY_MS = 20;
@@ -27,7 +27,7 @@ final class ListenerProbe implements PeerEvents {
     private @Nullable PeerConnection connection;
     private int tries;
 
-    /// @param onRefused runs on the loop, once, if nobody listens there
+    /// @param onRefused runs once, on the event loop, if the connection is refused
     ListenerProbe(Peers peers, TaskQueue loop, PeerAddress address, Runnable onRefused) {
         this.peers = peers;
         this.loop = loop;
@@ -35,7 +35,7 @@ final class ListenerProbe implements PeerEvents {
         this.onRefused = onRefused;
     }
 
-    /// Any thread.
+    /// Starts the probe. May be called on any thread.
     void begin() {
         loop.tryExecute(this::connect);
     }
@@ -55,7 +55,7 @@ final class ListenerProbe implements PeerEvents {
 
     @Override
     public void onFrame(ByteBuf frame) {
-        // Nothing was asked.
+        // No request is sent, so no response is expected.
     }
 
     @Override
@@ -68,7 +68,7 @@ final class ListenerProbe implements PeerEvents {
                 }
             }
             case UNREACHABLE -> {
-                // The process may live, and only the way to it be cut.
+                // The process may be alive behind a network partition.
             }
         }
     }

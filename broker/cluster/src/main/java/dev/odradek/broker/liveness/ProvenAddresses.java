@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where brokers have taken a connection from this node. What a broker advertises may be meant for
-/// others: `localhost` for clients beside it, or an address that a firewall refuses to this node.
-/// There nobody listens even while the broker lives, so such an address says nothing about it.
+/// The addresses at which brokers have accepted a connection from this node. An advertised address
+/// may be meant for others, such as `localhost` for local clients or an address that a firewall
+/// blocks for this node. Such an address refuses connections even while the broker is alive, so it
+/// cannot be used for probing.
 ///
 /// Thread-safe.
 final class ProvenAddresses {
@@ -20,13 +21,14 @@ final class ProvenAddresses {
     private final String firstListener;
     private final Map<Integer, PeerAddress> proven = new ConcurrentHashMap<>();
 
-    /// @param firstListener whose address is tried before the others
+    /// @param firstListener the listener whose address is tried first
     ProvenAddresses(Peers peers, String firstListener) {
         this.peers = peers;
         this.firstListener = firstListener;
     }
 
-    /// Looks for an address of `broker`, unless there is one that it still has.
+    /// Searches for a reachable address of `broker`, unless it still advertises one that is known
+    /// to be reachable.
     void seek(BrokerRegistration broker) {
         List<PeerAddress> addresses = addresses(broker);
         if (!addresses.isEmpty() && of(broker) == null) {
@@ -39,7 +41,8 @@ final class ProvenAddresses {
         }
     }
 
-    /// The address by which `broker` can be judged; null when there is none.
+    /// Returns the address at which `broker` can be probed, or null if no reachable address is
+    /// known.
     @Nullable PeerAddress of(BrokerRegistration broker) {
         PeerAddress address = proven.get(broker.id());
         return address != null && addresses(broker).contains(address) ? address : null;

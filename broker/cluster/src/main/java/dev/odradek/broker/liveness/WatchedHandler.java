@@ -11,8 +11,8 @@ import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
 import dev.odradek.wire.message.BrokerRegistrationResponse;
 
-/// Has requests of brokers answered by another handler, and notes which broker the controller has
-/// accepted on which connection.
+/// Delegates broker requests to another handler, and records which broker the controller accepted
+/// on which connection.
 record WatchedHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, GoneBrokers brokers) implements HandlerBefore<Q, R> {
     @Override

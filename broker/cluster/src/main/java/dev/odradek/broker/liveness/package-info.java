@@ -1,7 +1,7 @@
-/// How the active controller learns that the process of a broker has ended, long before the
-/// broker's session does.
+/// Lets the active controller detect that a broker process has exited, long before the broker's
+/// session expires.
 ///
-/// Threads: any; each connection that is tried belongs to the loop it was given.
+/// Threads: any; each probe connection is owned by the event loop that it was given.
 @NullMarked
 package dev.odradek.broker.liveness;
 

@@ -25,30 +25,30 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This broker's standing with the controller: registered, then unfenced, kept alive by heartbeats,
-/// and released in good order. Source: KIP-631.
+/// Manages this broker's lifecycle with the controller: registration, unfencing, heartbeats and
+/// controlled shutdown. Source: KIP-631.
 ///
 /// ```
-///   STARTING --registered--> RECOVERY --unfenced--> RUNNING --asked to stop--> CONTROLLED_SHUTDOWN --released--> DOWN
+///   STARTING --registered--> RECOVERY --unfenced--> RUNNING --shutDown()--> CONTROLLED_SHUTDOWN --approved--> DOWN
 /// ```
 @OwnedBy("the lifecycle queue")
 public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private static final Logger log = LoggerFactory.getLogger(BrokerLifecycle.class);
 
-    // How long after a registration in vain the next one comes: soon at first, since at the start
-    // of
-    // a node it is only its own controller that is not elected yet.
+    // Backoff after a failed registration. It starts short, because during startup the usual cause
+    // is that the node's own controller has not been elected yet.
     private static final long RETRY_FIRST_MS = 5;
     private static final long RETRY_LAST_MS = 100;
 
-    /// How long a broker that waits for something asks again, so that a start does not wait for the
-    /// next heartbeat.
+    /// The heartbeat interval while waiting to be unfenced or to shut down, so that neither takes a
+    /// full regular interval.
     private static final long IMPATIENT_MS = 20;
 
-    /// How long a refused broker waits for the metadata that says why.
+    /// How long a broker rejected for its features waits for the metadata that explains the
+    /// rejection.
     private static final long EXPLAIN_MS_MAX = 5_000;
 
-    /// Where the broker stands.
+    /// The lifecycle state, with the value of Kafka's BrokerState metric.
     private enum State {
         STARTING(1),
         RECOVERY(2),
@@ -63,7 +63,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// The controller, wherever it is. Answers may come on any thread.
+    /// Sends requests to the active controller. Responses may arrive on any thread.
     public interface Controller {
         void register(
                 BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> answer);
@@ -97,7 +97,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private final Set<Uuid> toldOffline = new HashSet<>();
     private List<Uuid> cordonedDirectories = List.of();
 
-    /// @param registration made for each try
+    /// @param registration builds the request for each registration attempt
     public BrokerLifecycle(
             int brokerId,
             long heartbeatMs,
@@ -114,23 +114,24 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         this.metadata = metadata;
     }
 
-    /// Where the broker stands, by Kafka's number for it; any thread.
+    /// The current state as a value of Kafka's BrokerState metric. May be called on any thread.
     public byte kafkaState() {
         return state.kafka;
     }
 
-    /// The epoch of the last registration, -1 before the first; any thread.
+    /// The epoch of the latest registration, or -1 before the first. May be called on any thread.
     public long brokerEpoch() {
         return brokerEpoch;
     }
 
-    /// Registers; completes with the broker epoch.
+    /// Registers the broker. The future completes with the broker epoch.
     public CompletableFuture<Long> register() {
         queue.execute(this::tryRegister);
         return registered;
     }
 
-    /// The broker can serve: asks to be unfenced. Completes when it is.
+    /// Reports that the broker is ready to serve and requests unfencing. The future completes when
+    /// the broker is unfenced.
     public CompletableFuture<Void> becomeReady() {
         queue.execute(() -> {
             ready = true;
@@ -139,7 +140,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         return running;
     }
 
-    /// Asks the controller to lead its partitions elsewhere; completes when the broker may stop.
+    /// Starts a controlled shutdown, in which the controller moves this broker's leaderships
+    /// elsewhere. The future completes when the broker may stop.
     public CompletableFuture<Void> shutDown() {
         queue.execute(() -> {
             if (state == State.RUNNING) {
@@ -153,13 +155,13 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         return down;
     }
 
-    /// Log directories are offline: tells the controller at once, and again with each heartbeat
-    /// (KIP-858). Below `metadata.version` 3.7-IV2 this cannot be reported, so `onTimeout` runs.
-    /// Any thread.
+    /// Reports an offline log directory to the controller immediately, and again with each
+    /// heartbeat (KIP-858). Below `metadata.version` 3.7-IV2 it cannot be reported, so `onTimeout`
+    /// runs. May be called on any thread.
     ///
-    /// @param patienceMs how long it may take until the controller knows
-    /// @param onTimeout runs when it takes longer: who believes that this broker leads the
-    ///   partitions there would wait for ever
+    /// @param patienceMs the time allowed for the controller to acknowledge the report
+    /// @param onTimeout runs if that time is exceeded, because clients would otherwise wait
+    ///   indefinitely for this broker to lead the directory's partitions
     public void directoryOffline(Uuid directory, long patienceMs, Runnable onTimeout) {
         queue.execute(() -> {
             if (offlineDirectories.add(directory)) {
@@ -175,8 +177,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         });
     }
 
-    /// Has the controller fence this broker, or unfence it again. Any thread; does nothing once the
-    /// node has stopped.
+    /// Requests that the controller fence this broker, or unfence it again. May be called on any
+    /// thread; does nothing once the node has stopped.
     public void wantFence(boolean wanted) {
         boolean isAccepted =
                 queue.tryExecute(() -> {
@@ -184,11 +186,12 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                     beat();
                 });
         if (!isAccepted) {
-            log.debug("The broker sends no more heartbeats");
+            log.debug("Ignoring a fencing change because the broker has stopped sending" + " heartbeats");
         }
     }
 
-    /// These log directories take no new replicas (KIP-1066). Any thread.
+    /// Sets the cordoned log directories, which accept no new replicas (KIP-1066). May be called on
+    /// any thread.
     public void directoriesCordoned(List<Uuid> directories) {
         queue.execute(() -> {
             if (!cordonedDirectories.equals(directories)) {
@@ -198,9 +201,9 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         });
     }
 
-    /// A broker that leaves waits until all others have heard of it, so that clients find its
-    /// successors: this one says so at once rather than with its next heartbeat. On the metadata
-    /// queue.
+    /// Sends a heartbeat immediately when another broker enters controlled shutdown. That broker
+    /// waits until all others have applied the change, so that clients find the new leaders. Called
+    /// on the metadata queue.
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
         cluster = image;
@@ -233,7 +236,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private void onRegistration(
             BrokerRegistrationRequest request, BrokerRegistrationResponse answer) {
         if (state != State.STARTING) {
-            // Asked to stop meanwhile.
+            // Shutdown was requested in the meantime.
             return;
         }
         ErrorCode error = ErrorCode.of(answer.errorCode());
@@ -252,17 +255,15 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             default -> {
                 if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
                     warnOnce.warn(
-                            "Broker id "
-                                    + brokerId
-                                    + " is registered by another process that is, or was a moment ago,"
-                                    + " alive; trying again until its session ends");
+                            "Failed to register broker " + brokerId + ": DUPLICATE_BROKER_REGISTRATION. Another process with" + " this broker ID is running or has just exited. Retrying" + " until its session expires");
                 }
                 queue.schedule(unregistered.onFailure(), this::tryRegister);
             }
         }
     }
 
-    /// The metadata says what the cluster has agreed on, if it can be read.
+    /// Fails the registration with a message based on the cluster's finalized features, if the
+    /// metadata can be read in time.
     private void explainFeatures(BrokerRegistrationRequest request) {
         var _ =
                 metadata.first()
@@ -308,7 +309,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             toldOffline.addAll(offline);
         }
         if (number != heartbeats) {
-            // A later heartbeat is on its way and will go on from here.
+            // A later heartbeat is in flight, and its response schedules the next one.
             return;
         }
         ErrorCode error = ErrorCode.of(answer.errorCode());
@@ -331,23 +332,23 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                 }
                 case RUNNING -> registerDirectoriesIfMissing();
                 case STARTING, DOWN -> {
-                    // Nothing is waited for.
+                    // No transition is pending.
                 }
             }
         } else if (error == ErrorCode.STALE_BROKER_EPOCH && state == State.CONTROLLED_SHUTDOWN) {
-            // Nobody holds anything for this broker any more, so there is nothing to hand over.
+            // The registration no longer exists, so there are no leaderships to hand over.
             state = State.DOWN;
             down.complete(null);
             return;
         } else if (error == ErrorCode.REQUEST_TIMED_OUT && state == State.CONTROLLED_SHUTDOWN) {
-            // As when all nodes of a cluster are stopped together.
-            log.warn("No controller is there to hand leaderships over; stopping all the same");
+            // This happens when all nodes of a cluster are stopped together.
+            log.warn("Controlled shutdown timed out because no controller is available. Shutting" + " down without handing over leaderships");
             state = State.DOWN;
             down.complete(null);
             return;
         } else if (error == ErrorCode.STALE_BROKER_EPOCH) {
             log.warn(
-                    "The controller no longer knows this broker's registration; registering again");
+                    "Heartbeat failed with STALE_BROKER_EPOCH: the controller no longer has" + " this broker's registration. Registering again");
             state = State.STARTING;
             tryRegister();
             return;
@@ -385,7 +386,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Logs each error once in a row. The channel and the quorum report a missing controller.
+    /// Logs an error unless it repeats the previous one. An unavailable controller is reported by
+    /// the channel and the quorum instead.
     private void logIfRejected(ErrorCode error) {
         if (error != lastHeartbeatError
                 && error != ErrorCode.NONE

@@ -24,9 +24,8 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the operator what became of the cluster: topics and settings, and of the partitions of
-/// this node the leaders and the in-sync replicas. What the cluster was like at the start is no
-/// news.
+/// Logs metadata changes for the operator: topics, configs, and the leaders and ISRs of this node's
+/// partitions. The initial image is not logged.
 @OwnedBy("the metadata queue")
 public final class ClusterChanges implements MetadataPublisher.Subscriber {
     private static final int NAMES_MAX = 5;
@@ -38,7 +37,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
     private final RateLimitedLog inSync;
     private boolean isStarted;
 
-    /// @param queue for sums of what comes in thousands
+    /// @param queue schedules the summaries of bursts of changes
     public ClusterChanges(int nodeId, TaskQueue queue) {
         this(
                 nodeId,
@@ -47,15 +46,15 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
                 LoggerFactory.getLogger(LogNames.STATE_CHANGES));
     }
 
-    /// @param states hears of leaders
+    /// @param states the state change logger, which receives leader changes
     ClusterChanges(int nodeId, TaskQueue queue, Logger log, Logger states) {
         this.nodeId = nodeId;
         this.topics =
                 RateLimitedLog.forBursts(
-                        log, queue::schedule, "topics were created, deleted or grew");
-        this.settings = RateLimitedLog.forBursts(log, queue::schedule, "changes of settings");
-        this.leaders = RateLimitedLog.forBursts(states, queue::schedule, "changes of leaders");
-        this.inSync = RateLimitedLog.forBursts(log, queue::schedule, "changes of in-sync replicas");
+                        log, queue::schedule, "topics were created, deleted or expanded");
+        this.settings = RateLimitedLog.forBursts(log, queue::schedule, "config changes");
+        this.leaders = RateLimitedLog.forBursts(states, queue::schedule, "leader changes");
+        this.inSync = RateLimitedLog.forBursts(log, queue::schedule, "ISR changes");
     }
 
     @Override
@@ -66,7 +65,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         }
         delta.topics()
                 .deleted()
-                .forEach(gone -> topics.info(() -> "Topic " + gone.name() + " is deleted"));
+                .forEach(gone -> topics.info(() -> "Deleted topic " + gone.name()));
         delta.topics().changed().forEach(change -> onTopic(change, image));
         onPartitions(delta.topics().changed());
         for (ConfigResource resource : delta.configs().keySet()) {
@@ -79,7 +78,8 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Whether the settings are those of a topic that is new or gone, which is news enough.
+    /// Whether the resource is a topic that was just created or deleted, which is logged
+    /// separately.
     private static boolean comesOrGoes(
             ConfigResource resource, ClusterImage before, ClusterImage now) {
         String name = resource.name();
@@ -94,24 +94,14 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         if (before == null) {
             topics.info(() ->
                     LogText.line(
-                            "Topic "
-                                    + name
-                                    + " is created with "
-                                    + count
-                                    + " partitions and settings "
-                                    + image.configs().ofTopic(name)));
+                            "Created topic " + name + " with " + count + " partitions and configs " + image.configs().ofTopic(name)));
         } else if (count != before.partitions().size()) {
             topics.info(() ->
-                    "Topic "
-                            + name
-                            + " has "
-                            + count
-                            + " partitions, before "
-                            + before.partitions().size());
+                    "Increased the partition count of topic " + name + " from " + before.partitions().size() + " to " + count);
         }
     }
 
-    /// Says once what happened to many alike, as when a broker is gone.
+    /// Logs one line for all partitions with the same change, as after a broker failure.
     private void onPartitions(Collection<TopicChange> changes) {
         var led = new LinkedHashMap<String, List<String>>();
         var replicated = new LinkedHashMap<String, List<String>>();
@@ -133,10 +123,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
                                 && !sorted(was.isr()).equals(sorted(now.isr()))) {
                             replicated
                                     .computeIfAbsent(
-                                            "in-sync replicas "
-                                                    + sorted(was.isr())
-                                                    + " are now "
-                                                    + sorted(now.isr()),
+                                            "ISR updated to " + sorted(now.isr()) + " (was " + sorted(was.isr()) + ")",
                                             _ -> new ArrayList<>())
                                     .add(name);
                         }
@@ -147,15 +134,10 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
     }
 
     private static String leader(PartitionRegistration was, PartitionRegistration now) {
-        return (now.hasLeader()
-                        ? "led by broker " + now.leader()
-                        : "without a leader, so that nobody is served")
-                + (was.hasLeader() ? ", before by " + was.leader() : ", before by none")
-                + "; in-sync replicas: "
-                + sorted(now.isr());
+        return (now.hasLeader() ? "leader changed to broker " + now.leader() : "offline with no leader") + (was.hasLeader() ? " (previous leader: " + was.leader() + ")" : " (previous leader: none)") + ", ISR " + sorted(now.isr());
     }
 
-    /// Their order differs from partition to partition, and says nothing.
+    /// Sorts the replicas, because their order varies by partition and is irrelevant here.
     private static SortedSet<Integer> sorted(List<Integer> replicas) {
         return new TreeSet<>(replicas);
     }
@@ -184,7 +166,7 @@ public final class ClusterChanges implements MetadataPublisher.Subscriber {
         }
         if (!changed.isEmpty()) {
             settings.info(
-                    () -> LogText.line("Settings of " + text(resource) + " changed: " + changed));
+                    () -> LogText.line("Updated configs of " + text(resource) + ": " + changed));
         }
     }
 

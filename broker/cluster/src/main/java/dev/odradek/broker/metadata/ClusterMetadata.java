@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's metadata on this node: its replica of the metadata log, and the image of the
-/// cluster that the rest of the node follows.
+/// The cluster metadata on this node: its replica of the metadata log, and the metadata image that
+/// the rest of the node uses.
 public final class ClusterMetadata implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 1_000_000;
 
@@ -63,12 +63,12 @@ public final class ClusterMetadata implements AutoCloseable {
         this.follower = new MeasuredListener(publisher, clock);
     }
 
-    /// Takes the metadata directory for this process, until [#close()], and reads what it holds;
-    /// the quorum begins with [#start()].
+    /// Locks the metadata directory for this process until [#close()], and loads its content. The
+    /// quorum starts with [#start()].
     ///
-    /// @param peers the way to the quorum's other replicas
-    /// @param onFailure told when the metadata directory is lost: the process must end
-    /// @throws LogDirectoryException when another process has the directory
+    /// @param peers sends requests to the quorum's other replicas
+    /// @param onFailure called if the metadata directory fails, after which the process must exit
+    /// @throws LogDirectoryException if another process has locked the directory
     public static ClusterMetadata open(
             BrokerConfig config,
             NodeEnvironment environment,
@@ -119,7 +119,8 @@ public final class ClusterMetadata implements AutoCloseable {
         }
     }
 
-    /// Those of a node without a controller; a controller writes its own.
+    /// Creates the snapshot writer for a node without a controller. A controller writes its own
+    /// snapshots.
     private ObserverSnapshots snapshots(BrokerConfig config, NodeEnvironment environment) {
         var trigger =
                 new SnapshotTrigger(
@@ -130,7 +131,8 @@ public final class ClusterMetadata implements AutoCloseable {
         return new ObserverSnapshots(trigger, image -> writer.writeSnapshot(image, _ -> {}));
     }
 
-    /// This node has a controller, which follows the log as well. Before [#start()].
+    /// Attaches this node's controller, which also follows the log. Must be called before
+    /// [#start()].
     public void host(Controller own) {
         controller = own;
     }
@@ -139,37 +141,38 @@ public final class ClusterMetadata implements AutoCloseable {
         return quorum;
     }
 
-    /// How busy the queue is on which the node follows the log.
+    /// The load of the queue that applies metadata images.
     public QueueLoad load() {
         return load;
     }
 
-    /// The metadata log, to look at.
+    /// The metadata log, for reading only.
     public PartitionLog log() {
         return log;
     }
 
-    /// The cluster as this node knows it.
+    /// The cache of the current metadata image.
     public MetadataCache cluster() {
         return cluster;
     }
 
-    /// Has the rest of the node follow the log.
+    /// The publisher that delivers metadata images to the rest of the node.
     public MetadataPublisher publisher() {
         return publisher;
     }
 
-    /// What is measured of it.
+    /// The quorum listener that measures the publisher's batch processing.
     public MeasuredListener follower() {
         return follower;
     }
 
-    /// Runs `task` between two images.
+    /// Runs `task` on the metadata queue, between two images.
     public void betweenImages(Runnable task) {
         queue.execute(task);
     }
 
-    /// Completes when this node has applied all that it knows to be committed by now.
+    /// Returns a future that completes when this node has applied everything that it currently
+    /// knows to be committed.
     public CompletableFuture<Void> appliedAllCommitted() {
         Controller own = controller;
         long known = quorum.highWatermark() - 1;
@@ -177,7 +180,7 @@ public final class ClusterMetadata implements AutoCloseable {
                 own != null && own.isActive() ? own.committedImage().provenance().offset() : known);
     }
 
-    /// Begins to take part in the quorum, or to follow it.
+    /// Starts participating in the quorum, as a voter or an observer.
     public void start() {
         if (controller != null) {
             quorum.register(controller);
@@ -186,7 +189,7 @@ public final class ClusterMetadata implements AutoCloseable {
         quorum.start();
     }
 
-    /// No image is applied any more; the quorum and the controller go on.
+    /// Stops applying images. The quorum and the controller keep running.
     public void stopFollowing() {
         queue.close();
     }

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the controller of this node known to the cluster (KIP-919): where it is reached, and what it
-/// supports. Once per process, when the finalized `metadata.version` has room for it. Source: Kafka
-/// ControllerRegistrationManager.
+/// Registers this node's controller with the cluster (KIP-919), including its endpoints and
+/// supported features. Registers once per process, as soon as the finalized `metadata.version`
+/// supports it. Source: Kafka ControllerRegistrationManager.
 @OwnedBy("the lifecycle queue")
 public final class ControllerRegistrar {
     private static final Logger log = LoggerFactory.getLogger(ControllerRegistrar.class);
@@ -24,7 +24,7 @@ public final class ControllerRegistrar {
     private static final long RETRY_MS_MAX = 5_000;
     private static final long VERSION_CHECK_MS = 5_000;
 
-    /// Sends the registration to the active controller; the answer may come on any thread.
+    /// Sends the registration to the active controller. The response may arrive on any thread.
     public interface Channel {
         void register(
                 ControllerRegistrationRequest request,
@@ -39,8 +39,8 @@ public final class ControllerRegistrar {
     private final Supplier<ControllerRegistrationRequest> request;
     private final Channel channel;
 
-    /// @param request made for each try; its incarnation id is set here
-    /// @param committed the newest committed image
+    /// @param request builds the request for each attempt; this class sets the incarnation ID
+    /// @param committed the latest committed image
     public ControllerRegistrar(
             int nodeId,
             Uuid incarnation,
@@ -56,7 +56,7 @@ public final class ControllerRegistrar {
         this.channel = channel;
     }
 
-    /// Begins to try.
+    /// Starts the registration attempts.
     public void begin() {
         queue.execute(this::attempt);
     }
@@ -83,7 +83,7 @@ public final class ControllerRegistrar {
 
     private void onAnswer(ErrorCode error) {
         if (error != ErrorCode.NONE) {
-            log.debug("registering controller {}: {}", nodeId, error);
+            log.debug("Registration of controller {} failed with {}, retrying", nodeId, error);
             queue.schedule(refused.onFailure(), this::attempt);
         }
     }

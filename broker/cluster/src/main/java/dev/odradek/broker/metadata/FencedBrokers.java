@@ -6,14 +6,15 @@ import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
 import dev.odradek.metadata.ImageDelta;
 
-/// Has nobody wait for the answer of a broker that was fenced: one that is paused or cut off would
-/// keep them until their requests time out, though others lead its partitions.
+/// Closes the connections to a broker when it is fenced. If the broker is paused or partitioned,
+/// pending requests would otherwise wait until they time out, although other brokers already lead
+/// its partitions.
 public final class FencedBrokers implements MetadataPublisher.Subscriber {
     private final String listener;
     private final MetadataPublisher publisher;
     private final PeerChannels channels;
 
-    /// @param listener that brokers use among themselves
+    /// @param listener the inter-broker listener name
     public FencedBrokers(String listener, MetadataPublisher publisher, PeerChannels channels) {
         this.listener = listener;
         this.publisher = publisher;
@@ -31,7 +32,8 @@ public final class FencedBrokers implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Once the image is seen: whoever is told of the failure looks there for another broker.
+    /// Disconnects only after the image is published, because the callers whose requests fail look
+    /// up the new leader in it.
     private void disconnect(Endpoint endpoint, ClusterImage image) {
         var _ =
                 publisher

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The broker's settings as they are now: the properties file, and what was set for all brokers or
-/// for this one at run time. Everybody reads; the metadata queue changes.
+/// The broker's current configuration: the properties file plus the cluster-wide and per-broker
+/// dynamic configs. Read on any thread; updated on the metadata queue.
 public final class LiveConfig implements MetadataPublisher.Subscriber {
     private static final Logger log = LoggerFactory.getLogger(LiveConfig.class);
     private static final BugLog bugs = new BugLog(log);
@@ -30,22 +30,22 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         this.current = fromFile;
     }
 
-    /// The settings that hold now; any thread.
+    /// The current configuration. May be called on any thread.
     public BrokerConfig current() {
         return current;
     }
 
-    /// Has `listener` told of each change; on the metadata queue.
+    /// Registers a listener that is notified of each change, on the metadata queue.
     public void onChange(Consumer<BrokerConfig> listener) {
         listeners.add(listener);
     }
 
-    /// The settings of a topic as they are now.
+    /// Returns the current configuration of a topic.
     public TopicConfig topic(ClusterImage image, String topic) {
         TopicConfig config = TopicConfig.of(current, image.configs().ofTopic(topic));
         for (String problem : config.problems()) {
-            // Many topics may have the same of an older release.
-            warnOnce.warn(problem, () -> "Topic " + topic + ", and maybe others: " + problem);
+            // Many topics may share the same problem from an older release, so it is logged once.
+            warnOnce.warn(problem, () -> "Config problem in topic " + topic + " (other topics may have it too): " + problem);
         }
         return config;
     }
@@ -60,11 +60,11 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         Map<String, String> forThis = image.configs().of(own);
         BrokerConfig next = current.withDynamic(forAll, forThis);
         for (String warning : next.runTimeWarnings()) {
-            warnOnce.warn("Settings of brokers that were changed at run time: " + warning);
+            warnOnce.warn("Problem with a dynamic broker config: " + warning);
         }
         current = next;
         for (Consumer<BrokerConfig> listener : listeners) {
-            // A failing listener must not keep the change from the others.
+            // A failing listener must not prevent the others from being notified.
             bugs.run("applying a dynamic configuration change", () -> listener.accept(next));
         }
     }

@@ -7,9 +7,9 @@ import dev.odradek.raft.driver.LeaderAndEpoch;
 import dev.odradek.raft.driver.QuorumListener;
 import dev.odradek.raft.driver.SnapshotContents;
 
-/// Measures what another follower of the metadata log does with it.
+/// Measures how another listener of the metadata log processes batches.
 ///
-/// Threads: the meters are read by any; else as with any [QuorumListener].
+/// Threads: the histograms may be read on any thread; otherwise as for any [QuorumListener].
 public final class MeasuredListener implements QuorumListener {
     private final QuorumListener measured;
     private final Clock clock;
@@ -23,12 +23,12 @@ public final class MeasuredListener implements QuorumListener {
         this.batchRecords = new Histogram(clock, 1);
     }
 
-    /// How long a committed batch took, in microseconds.
+    /// The time to process a committed batch, in microseconds.
     public Histogram batchMicros() {
         return batchMicros;
     }
 
-    /// How many records it had.
+    /// The number of records per committed batch.
     public Histogram batchRecords() {
         return batchRecords;
     }

@@ -2,11 +2,12 @@ package dev.odradek.broker.metadata;
 
 import dev.odradek.metadata.ClusterImage;
 
-/// The cluster as this broker knows it: an immutable image, replaced as a whole.
+/// Holds this broker's view of the cluster: an immutable metadata image that is replaced
+/// atomically.
 public final class MetadataCache {
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
-    /// The newest image; any thread.
+    /// The latest image. May be called on any thread.
     public ClusterImage image() {
         return image;
     }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows the metadata log, and has each new image applied by the subscribers, in their order,
-/// before it becomes the one that everybody sees: a client that learns of a partition finds it
-/// served. What the log holds at the start becomes one image.
-@OwnedBy("the metadata queue; the loader belongs to the queue of the quorum")
+/// Follows the metadata log and passes each new image to the subscribers, in order, before
+/// publishing it. A partition is therefore served by the time a client learns of it. The log's
+/// content at startup is delivered as a single image.
+@OwnedBy("the metadata queue; the loader is owned by the quorum queue")
 public final class MetadataPublisher implements QuorumListener {
     private static final Logger log = LoggerFactory.getLogger(MetadataPublisher.class);
     private static final BugLog bugs = new BugLog(log);
@@ -45,7 +45,7 @@ public final class MetadataPublisher implements QuorumListener {
     private @Nullable ObserverSnapshots snapshots;
 
     private record Awaited(Predicate<ClusterImage> condition, CompletableFuture<Void> future) {
-        /// @return whether nobody waits any more
+        /// @return whether the future is now complete
         boolean completeAt(ClusterImage applied) {
             if (!future.isDone() && condition.test(applied)) {
                 future.complete(null);
@@ -54,14 +54,14 @@ public final class MetadataPublisher implements QuorumListener {
         }
     }
 
-    /// Applies what changed; called on the metadata queue. One that throws is a bug, and neither
-    /// the others nor later images suffer from it.
+    /// Applies metadata changes; called on the metadata queue. An exception is logged as a bug and
+    /// affects neither the other subscribers nor later images.
     public interface Subscriber {
         void onImage(ImageDelta delta, ClusterImage image);
     }
 
-    /// @param highWatermark end of what is committed, as far as the quorum knows; negative when it
-    ///   does not
+    /// @param highWatermark the high watermark of the metadata log as known to the quorum; negative
+    ///   if unknown
     public MetadataPublisher(TaskQueue queue, MetadataCache view, LongSupplier highWatermark) {
         this.queue = queue;
         this.view = view;
@@ -69,44 +69,47 @@ public final class MetadataPublisher implements QuorumListener {
         loader.hold();
     }
 
-    /// Adds one who applies each image, after those there are. Before the quorum starts.
+    /// Adds a subscriber after the existing ones. Must be called before the quorum starts.
     public void subscribe(Subscriber subscriber) {
         subscribers.add(subscriber);
     }
 
-    /// Has `listener` told who leads the quorum; on its queue, so it must not block. Before the
-    /// quorum starts.
+    /// Registers a listener for quorum leader changes. It runs on the quorum queue and must not
+    /// block. Must be called before the quorum starts.
     public void onLeader(Consumer<LeaderAndEpoch> listener) {
         leaderListeners.add(listener);
     }
 
-    /// Has snapshots of what is replayed written. Before the quorum starts.
+    /// Enables snapshots of the replayed metadata. Must be called before the quorum starts.
     public void snapshots(ObserverSnapshots wanted) {
         snapshots = wanted;
     }
 
-    /// Offset of the last record that is applied and seen; any thread.
+    /// The offset of the last record that has been applied and published. May be called on any
+    /// thread.
     public long appliedOffset() {
         return appliedOffset;
     }
 
-    /// How often a part of the node failed to apply an image; any thread.
+    /// The number of times a subscriber failed to apply an image. May be called on any thread.
     public int failures() {
         return failures.get();
     }
 
-    /// How many snapshots were read in place of the log; any thread.
+    /// The number of snapshots loaded. May be called on any thread.
     public long snapshotsRead() {
         return snapshotsRead.get();
     }
 
-    /// Completes when the first image, that of all that was committed at the start, is applied.
+    /// Completes when the first image, which covers everything committed at startup, has been
+    /// applied.
     public CompletableFuture<ClusterImage> first() {
         return first;
     }
 
-    /// Completes when the record at `offset` is applied; exceptionally when the node stops before.
-    /// Who does not want to wait any longer may complete it too. Any thread.
+    /// Returns a future that completes when the record at `offset` has been applied, or
+    /// exceptionally if the node stops first. The caller may complete it to stop waiting. May be
+    /// called on any thread.
     public CompletableFuture<Void> reached(long offset) {
         if (appliedOffset >= offset) {
             return CompletableFuture.completedFuture(null);
@@ -114,8 +117,8 @@ public final class MetadataPublisher implements QuorumListener {
         return shows(image -> image.provenance().offset() >= offset);
     }
 
-    /// Completes when an image that fulfils `condition` is applied and seen; otherwise as
-    /// [#reached].
+    /// Returns a future that completes when an image that satisfies `condition` has been applied
+    /// and published. Otherwise like [#reached].
     public CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
         var future = new CompletableFuture<Void>();
         try {
@@ -131,7 +134,7 @@ public final class MetadataPublisher implements QuorumListener {
         return future;
     }
 
-    /// How many wait for an offset; for tests, on the queue.
+    /// The number of pending waiters. For tests; called on the queue.
     int awaitedCount() {
         return awaited.size();
     }
@@ -181,8 +184,8 @@ public final class MetadataPublisher implements QuorumListener {
 
     private void onImage(ImageDelta delta, ClusterImage image) {
         if (!queue.tryExecute(() -> apply(delta, image))) {
-            // The controller outlives the broker's side when the node stops.
-            log.debug("Metadata up to {} came too late", image.provenance());
+            // During shutdown the controller outlives the broker.
+            log.debug("Ignoring metadata up to {} because the node is shutting down", image.provenance());
         }
     }
 
@@ -191,8 +194,8 @@ public final class MetadataPublisher implements QuorumListener {
             try {
                 subscriber.onImage(delta, image);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                // The others must hear of it, and the image be seen: whoever waits for it would
-                // wait for ever, and the next image builds on this one.
+                // The other subscribers must still run and the image must be published: waiters
+                // would otherwise hang, and the next image builds on this one.
                 failures.incrementAndGet();
                 bugs.report(
                         "applying metadata in " + subscriber.getClass().getSimpleName(),

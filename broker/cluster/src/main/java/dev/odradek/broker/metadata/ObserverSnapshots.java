@@ -9,31 +9,31 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Snapshots of the metadata on a node without a controller, which would write them: without any,
-/// the log there grows for ever, and each start reads all of it. Source: Kafka class
-/// SnapshotGenerator, which runs on every node.
-@OwnedBy("the queue of the quorum")
+/// Writes metadata snapshots on a node that has no controller to write them. Without snapshots, the
+/// metadata log would grow without bound and every startup would replay all of it. Source: Kafka
+/// class SnapshotGenerator, which runs on every node.
+@OwnedBy("the quorum queue")
 public final class ObserverSnapshots {
     private static final Logger log = LoggerFactory.getLogger(ObserverSnapshots.class);
 
     private final SnapshotTrigger trigger;
     private final Consumer<ClusterImage> writer;
 
-    /// @param writer has a snapshot of a committed image written, without waiting for it
+    /// @param writer writes a snapshot of a committed image asynchronously
     public ObserverSnapshots(SnapshotTrigger trigger, Consumer<ClusterImage> writer) {
         this.trigger = trigger;
         this.writer = writer;
     }
 
-    /// The latest snapshot was read.
+    /// Called when a snapshot has been loaded.
     void onSnapshot() {
         trigger.onSnapshot();
     }
 
-    /// A batch was replayed.
+    /// Called when a batch has been replayed.
     void onBatch(ImageLoader loader, long sizeBytes) {
         ClusterImage image = loader.image();
-        // While the past is replayed at the start, a snapshot would be of the past.
+        // While the log is replayed at startup, a snapshot would already be out of date.
         if (trigger.onRecords(sizeBytes)
                 && !loader.isHeld()
                 && loader.transactionStartOffset() < 0
@@ -42,7 +42,7 @@ public final class ObserverSnapshots {
             try {
                 writer.accept(image);
             } catch (QueueClosedException e) {
-                log.debug("The node stops before snapshot {}", image.provenance(), e);
+                log.debug("Skipping snapshot {} because the node is shutting down", image.provenance(), e);
             }
         }
     }

@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The metadata quorum by a node's settings.
+/// Sets up the metadata quorum from a node's configuration.
 public final class QuorumSetup {
     private static final int QUEUE_CAPACITY = 1_000_000;
     private static final int SNAPSHOT_WORKERS = 1;
@@ -28,8 +28,8 @@ public final class QuorumSetup {
 
     private QuorumSetup() {}
 
-    /// @param directoryId of the metadata directory
-    /// @param advertised this node's listeners for controllers, as others reach them
+    /// @param directoryId the ID of the metadata directory
+    /// @param advertised this node's advertised controller listeners
     public static MetadataQuorumConfig settings(
             BrokerConfig config, String clusterId, Uuid directoryId, List<Listener> advertised) {
         var local =
@@ -87,7 +87,7 @@ public final class QuorumSetup {
         return new VoterSet(voters);
     }
 
-    /// Opens the metadata log and what lies beside it; the caller has locked the directory.
+    /// Opens the metadata log. The caller has locked the directory.
     static PartitionMetadataLog openLog(BrokerConfig config, NodeEnvironment environment)
             throws IOException {
         return PartitionMetadataLog.open(

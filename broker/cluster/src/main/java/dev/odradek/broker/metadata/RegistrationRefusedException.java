@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The controller will never take this broker in as it is. The message says why, as far as that is
-/// known, and what to do.
+/// The controller permanently rejected this broker's registration. The message gives the reason, as
+/// far as it is known, and the remedy.
 public final class RegistrationRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -18,26 +18,18 @@ public final class RegistrationRefusedException extends RuntimeException {
 
     static RegistrationRefusedException of(BrokerRegistrationRequest request, ErrorCode error) {
         return new RegistrationRefusedException(
-                "the controller refuses broker "
-                        + request.brokerId()
-                        + " with "
-                        + error
-                        + "; "
-                        + switch (error) {
+                "the controller rejected the registration of broker " + request.brokerId() + " with " + error + "; " + switch (error) {
                             case INCONSISTENT_CLUSTER_ID ->
-                                    "its directories belong to cluster "
-                                            + request.clusterId()
-                                            + ", the controllers to another: check controller.quorum.* and log.dirs";
+                                    "its directories belong to cluster " + request.clusterId() + ", but the controllers belong to another cluster:" + " check controller.quorum.* and log.dirs";
                             case INVALID_REGISTRATION ->
-                                    "another broker may have log directories with the same ids, as copies have:"
-                                            + " format directories anew rather than copy them";
-                            default -> "the controller's log says why";
+                                    "another broker may have log directories with the same IDs," + " which happens when directories are copied:" + " format new directories instead";
+                            default -> "see the controller's log for the reason";
                         });
     }
 
-    /// The cluster has agreed on what this release does not know.
+    /// Creates the exception for finalized feature levels that this release does not support.
     ///
-    /// @param image the newest that is known
+    /// @param image the latest known metadata image
     static RegistrationRefusedException ofFeatures(
             BrokerRegistrationRequest request, ClusterImage image) {
         Map<String, Short> finalized = image.features().finalizedLevels();
@@ -50,14 +42,10 @@ public final class RegistrationRefusedException extends RuntimeException {
                             .findFirst()
                             .orElse(0);
             if (level > max) {
-                lacking.add(name + "=" + level + " (this release: up to " + max + ")");
+                lacking.add(name + "=" + level + " (this release supports up to " + max + ")");
             }
         });
         return new RegistrationRefusedException(
-                "the controller refuses broker "
-                        + request.brokerId()
-                        + ", which does not know all that the cluster has agreed on"
-                        + (lacking.isEmpty() ? "" : ": " + String.join(", ", lacking))
-                        + "; lower that with kafka-features.sh, or start a release that knows it");
+                "the controller rejected the registration of broker " + request.brokerId() + " because it does not support all finalized feature levels" + (lacking.isEmpty() ? "" : ": " + String.join(", ", lacking)) + "; downgrade them with kafka-features.sh, or start a release that" + " supports them");
     }
 }

@@ -34,8 +34,7 @@ public final class AdvertisedListeners {
             return InetAddress.getLocalHost().getCanonicalHostName();
         } catch (UnknownHostException e) {
             log.warn(
-                    "This machine's host name has no address; advertising localhost for {}",
-                    listener.name());
+                    "Could not resolve the local host name; advertising localhost for listener" + " {}", listener.name());
             return "localhost";
         }
     }

@@ -12,7 +12,7 @@ import dev.odradek.raft.driver.MetadataQuorum;
 /// The channels to the active controller, on this node or on another.
 ///
 /// @param active returns each response as soon as it arrives
-/// @param settled delays each response until this node has applied the change; for clients
+/// @param settled for client requests: delays each response until this node has applied the change
 public record ControllerChannels(ControllerChannel active, ControllerChannel settled) {
     /// The longest time that a response waits for this node to apply the change.
     private static final long SETTLE_MS_MAX = 1_000;

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node asks of the active controller on its own behalf.
+/// Sends this node's own requests to the active controller.
 public final class ControllerClient implements BrokerLifecycle.Controller {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.ControllerClient");
@@ -84,7 +84,7 @@ public final class ControllerClient implements BrokerLifecycle.Controller {
                     try {
                         answer.accept(response);
                     } catch (QueueClosedException e) {
-                        log.debug("The node stops; nobody waits for {}", api, e);
+                        log.debug("Dropping {} response because the node is shutting down", api, e);
                     }
                 });
     }

@@ -41,10 +41,10 @@ public final class DirectoryStalls {
     private final List<Consumer<DiskActivity>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Path, Reported> reported = new HashMap<>();
 
-    /// The durations of a stall at its last log line and at its last sample.
+    /// The duration of a stall when it was last logged and when it was last sampled.
     private record Reported(long loggedMs, long sampledMs) {}
 
-    /// @param environment whose disk is from [#watched]
+    /// @param environment its disk must come from [#watched]
     public DirectoryStalls(BrokerConfig config, NodeEnvironment environment) {
         this.disk = environment.disk();
         this.isBroker = config.isBroker();
@@ -69,7 +69,7 @@ public final class DirectoryStalls {
                 .toList();
     }
 
-    /// For how long a directory must be stalled before other replicas take over.
+    /// Returns how long a directory must be stalled before other replicas take over.
     public static long timeoutMs(BrokerConfig config) {
         return Math.max(StallWatchdog.STALL_MS, config.get(LogSettings.LOG_DIR_FAILURE_TIMEOUT_MS));
     }
@@ -81,35 +81,36 @@ public final class DirectoryStalls {
         }
     }
 
-    /// All watched directories; any thread.
+    /// All watched directories. May be called on any thread.
     public List<DiskActivity> directories() {
         return directories;
     }
 
-    /// The one of them that holds the metadata log; any thread.
+    /// The watched directory that holds the metadata log. May be called on any thread.
     public DiskActivity metadata() {
         return metadata;
     }
 
-    /// The owner of the listeners. It never waits for a disk.
+    /// The queue on which the listeners run. It never waits for a disk.
     public TaskQueue queue() {
         return queue;
     }
 
-    /// Adds a listener for each sample of a stall, and for its end; any thread.
+    /// Adds a listener that is notified of each sample of a stall and of its end. May be called on
+    /// any thread.
     public void subscribe(Consumer<DiskActivity> listener) {
         listeners.add(listener);
     }
 
-    /// Completes with a step of the shutdown that needs the metadata log, or when it is no longer
-    /// worth waiting for; any thread.
+    /// Returns a future that completes with `step`, a shutdown step that needs the metadata log, or
+    /// earlier if the metadata directory has been stalled for too long. May be called on any
+    /// thread.
     public CompletableFuture<Void> unlessMetadataStalls(CompletableFuture<Void> step) {
         CompletableFuture<Void> bounded = step.copy();
         subscribe(_ -> {
             if (metadata.stalledMs() >= ShutdownSteps.PATIENCE_MS && bounded.complete(null)) {
                 log.warn(
-                        "Stopping without a handover, because the metadata directory {} is stalled",
-                        metadata.directory());
+                        "Skipping controlled shutdown because the metadata directory {} is" + " stalled", metadata.directory());
             }
         });
         return bounded;
@@ -126,9 +127,7 @@ public final class DirectoryStalls {
         if (stall == null) {
             if (before != null) {
                 log.info(
-                        "Log directory {} responds again after a stall of about {} ms",
-                        path,
-                        before.sampledMs());
+                        "Log directory {} is responding again after a stall of about {} ms", path, before.sampledMs());
             }
             return;
         }
@@ -150,22 +149,18 @@ public final class DirectoryStalls {
 
     private String outlook(DiskActivity directory, long stalledMs) {
         if (!isBroker) {
-            return "This controller takes no part in the quorum until the disk responds";
+            return "This controller cannot participate in the quorum until the disk responds";
         }
         String waiting =
                 directory.equals(metadata)
-                        ? "Requests that need it wait, and so do metadata updates. "
-                        : "Requests that need it wait. ";
+                        ? "Requests that need it are blocked, and so are metadata" + " updates. "
+                        : "Requests that need it are blocked. ";
         return stalledMs < timeoutMs
-                ? waiting
-                        + "After "
-                        + timeoutMs
-                        + " ms (log.dir.failure.timeout.ms) other in-sync replicas take over"
-                : "Other in-sync replicas take over; a partition without one keeps waiting for the"
-                        + " disk. Check the device and the kernel log";
+                ? waiting + "After " + timeoutMs + " ms (log.dir.failure.timeout.ms) other ISR members will take" + " over"
+                : "Other ISR members are taking over; partitions without another ISR" + " member keep waiting for the disk. Check the device and the" + " kernel log";
     }
 
-    /// The last step of a shutdown, because the others rely on the watchdog.
+    /// Must be the last shutdown step, because the other steps rely on the watchdog.
     public void close(ShutdownSteps steps) {
         steps.run("the disk probe", directories, prober::close);
         queue.close();

@@ -40,7 +40,7 @@ public final class MembershipPart implements NodePart {
         return lifecycle;
     }
 
-    /// Epoch of this broker's registration; any thread.
+    /// The epoch of this broker's registration. May be called on any thread.
     public long brokerEpoch() {
         return lifecycle.brokerEpoch();
     }

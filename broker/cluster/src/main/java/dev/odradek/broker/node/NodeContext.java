@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 /// The services that the parts of a node share. The node opens and closes them. A part passes on to
 /// its classes only the services that they use.
 ///
-/// @param config the settings of the properties file
-/// @param live the settings including dynamic changes
+/// @param config the static configuration from the properties file
+/// @param live the configuration including dynamic updates
 /// @param peers channels to other brokers
-/// @param lifecycleQueue owner of the node's registrations and heartbeats, and of their timers
+/// @param lifecycleQueue owns the node's registrations and heartbeats, and their timers
 /// @param onStorageLost called when the metadata directory or the last log directory has failed;
-///   the process must exit at once
+///   the process must exit immediately
 public record NodeContext(
         BrokerConfig config,
         LiveConfig live,
@@ -55,17 +55,18 @@ public record NodeContext(
         return environment.threads(config);
     }
 
-    /// Name of the listener that brokers use among themselves.
+    /// The inter-broker listener name.
     public String interBrokerListener() {
         return config.listeners().interBroker();
     }
 
-    /// The last image that this node has applied; any thread.
+    /// The latest image that this node has applied. May be called on any thread.
     public ClusterImage image() {
         return metadata.cluster().image();
     }
 
-    /// Id of the active controller, or a negative number if none is known; any thread.
+    /// The ID of the active controller, or a negative number if unknown. May be called on any
+    /// thread.
     public int controllerId() {
         return metadata.quorum().leader().leaderId();
     }

@@ -14,14 +14,14 @@ import java.util.List;
 ///
 /// A part overrides only the methods that it needs.
 public interface NodePart {
-    /// Subscribers to the cluster's metadata, in the order in which they apply each image. They run
+    /// Returns the metadata subscribers, in the order in which they apply each image. They run
     /// after those of earlier parts. Called once, before the node starts.
     default List<MetadataPublisher.Subscriber> subscribers() {
         return List.of();
     }
 
-    /// Handlers of the APIs that this part serves. Dispatch, ApiVersions, authorization and request
-    /// metrics are derived from them. Called once, before the node starts.
+    /// Returns the handlers of the APIs that this part serves. Dispatch, ApiVersions, authorization
+    /// and request metrics are derived from them. Called once, before the node starts.
     default List<RequestHandler<?, ?>> handlers() {
         return List.of();
     }
@@ -29,7 +29,7 @@ public interface NodePart {
     /// Registers the part's metrics. Called once, on any thread, when metrics are first read.
     default void addMetrics(Metrics metrics) {}
 
-    /// Called when the node serves clients; never if the start fails.
+    /// Called once the node is serving clients. Not called if startup fails.
     default void onStarted() {}
 
     /// Stops work that uses the network. Called after the last image was applied, before the
@@ -37,19 +37,19 @@ public interface NodePart {
     default void stop() {}
 
     /// Releases the part's queues and pools. Called after the network has closed and before the
-    /// logs close, also if the start failed.
+    /// logs close, even if startup failed.
     default void close(Shutdown shutdown) {}
 
-    /// Runs the steps of a shutdown that may wait for a disk.
+    /// Runs shutdown steps that may block on a disk.
     @FunctionalInterface
     interface Shutdown {
-        /// Runs a step until it ends, or until a directory has been stalled for too long.
+        /// Runs a step until it finishes, or until a directory has been stalled for too long.
         ///
-        /// @param what the step closes, for the log
+        /// @param what the resource that the step closes, for the log
         void step(String what, Runnable step);
     }
 
-    /// A part that only subscribes to the cluster's metadata.
+    /// Returns a part that only subscribes to the cluster metadata.
     static NodePart subscribing(MetadataPublisher.Subscriber... subscribers) {
         return new NodePart() {
             @Override

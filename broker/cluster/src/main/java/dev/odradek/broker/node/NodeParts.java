@@ -10,7 +10,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// An ordered list of parts that acts as one. Each call reaches the parts from first to last.
+/// An ordered list of parts that acts as a single part. Each call is passed to the parts from first
+/// to last.
 public final class NodeParts implements NodePart {
     private final List<NodePart> parts;
 
@@ -18,7 +19,7 @@ public final class NodeParts implements NodePart {
         this.parts = parts;
     }
 
-    /// @param parts in order; a nested list stands for its parts
+    /// @param parts in order; nested lists are flattened
     public static NodeParts of(NodePart... parts) {
         List<NodePart> flat = new ArrayList<>();
         for (NodePart part : parts) {

@@ -14,9 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// How a node describes itself to the cluster: where it is reached, and what it supports.
+/// Builds a node's registration requests, with its endpoints and supported features.
 public final class NodeRegistrations {
-    /// Name of the feature whose level the metadata quorum keeps.
+    /// The name of the feature whose level the metadata quorum tracks.
     public static final String KRAFT_VERSION = "kraft.version";
 
     private static final short KRAFT_VERSION_MAX = 1;
@@ -27,7 +27,7 @@ public final class NodeRegistrations {
     private final String clusterId;
     private final Uuid incarnation;
 
-    /// @param incarnation tells this process from earlier ones of the same node
+    /// @param incarnation distinguishes this process from earlier processes of the same node
     public NodeRegistrations(
             BrokerConfig config, ListenerControl listeners, String clusterId, Uuid incarnation) {
         this.config = config;
@@ -46,8 +46,8 @@ public final class NodeRegistrations {
         return features;
     }
 
-    /// @param directories ids of the log directories that are online
-    /// @param previousEpoch the broker epoch of the last clean stop, -1 when there was none
+    /// @param directories the IDs of the online log directories
+    /// @param previousEpoch the broker epoch at the last clean shutdown, or -1 if there was none
     BrokerRegistrationRequest broker(List<Uuid> directories, long previousEpoch) {
         var request =
                 new BrokerRegistrationRequest()

@@ -1,6 +1,6 @@
 package dev.odradek.broker.node;
 
-/// The node cannot start; the message is one line for the operator.
+/// The node cannot start. The message is a single line for the operator.
 public final class StartFailedException extends RuntimeException {
     public StartFailedException(String message) {
         super(message);

@@ -5,8 +5,8 @@ import dev.odradek.raft.record.UnsupportedRecordException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The node has lost a directory that it cannot be without. The message is one line for the
-/// operator: what, where, what to do.
+/// A directory that the node cannot run without has failed. The message is a single line for the
+/// operator that gives the failure, the directory and the remedy.
 public final class StorageLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -25,11 +25,10 @@ public final class StorageLostException extends RuntimeException {
             return new StorageLostException(String.valueOf(cause.getMessage()), cause);
         }
         if (cause instanceof MetadataReplayException) {
-            // The disk is well: another release wrote what this one does not know.
+            // The disk is healthy: another release wrote metadata that this release does not
+            // support.
             return new StorageLostException(
-                    "the cluster's metadata cannot be followed ("
-                            + cause.getMessage()
-                            + "); start a release that knows it, or lower the cluster's features with kafka-features.sh",
+                    "failed to replay the cluster metadata (" + cause.getMessage() + "); start a release that supports it, or downgrade the cluster's" + " features with kafka-features.sh",
                     cause);
         }
         return new StorageLostException(
@@ -39,25 +38,15 @@ public final class StorageLostException extends RuntimeException {
 
     public static StorageLostException ofLast(Path directory, String reason) {
         return new StorageLostException(
-                "no log directory is left, the last was "
-                        + directory
-                        + " ("
-                        + reason
-                        + "); "
-                        + TO_DO,
+                "all log directories have failed, the last being " + directory + " (" + reason + "); " + TO_DO,
                 null);
     }
 
     public static StorageLostException untold(Path directory, long timeoutMs) {
         return new StorageLostException(
-                "the controller could not be told within "
-                        + timeoutMs
-                        + " ms (log.dir.failure.timeout.ms) that log directory "
-                        + directory
-                        + " has failed; "
-                        + TO_DO,
+                "timed out after " + timeoutMs + " ms (log.dir.failure.timeout.ms) notifying the controller that log" + " directory " + directory + " has failed; " + TO_DO,
                 null);
     }
 
-    private static final String TO_DO = "mend the disk, or make room on it, and start again";
+    private static final String TO_DO = "repair the disk or free up space on it, then restart the node";
 }

@@ -1,8 +1,8 @@
-/// The frame in which the parts of a node assemble themselves: [dev.odradek.broker.node.NodePart]
-/// is the interface of a part, and [dev.odradek.broker.node.NodeContext] holds the services that
-/// all parts share. The node's membership in the cluster is here too, since most parts need it.
+/// The framework from which a node is assembled. [dev.odradek.broker.node.NodePart] is the
+/// interface of a part, and [dev.odradek.broker.node.NodeContext] holds the services that all parts
+/// share. The node's cluster membership is here too, since most parts need it.
 ///
-/// Threads: parts are built by the thread that starts the node; afterwards each class names its
+/// Threads: parts are built by the thread that starts the node; after that, each class names its
 /// owner.
 @NullMarked
 package dev.odradek.broker.node;

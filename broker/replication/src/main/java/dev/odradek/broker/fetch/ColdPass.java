@@ -8,13 +8,13 @@ import dev.odradek.broker.fetch.PartitionReads.Step;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Continues a pass over a fetch's partitions on the workers of [ColdReads]. A worker waits only
-/// for its own log directory, and hands the pass on when it needs another.
+/// Continues a pass over a fetch's partitions on the workers of [ColdReads]. A worker blocks only
+/// on its own log directory, and hands the pass off when it needs another.
 ///
-/// The event loop can [#takeBack] the pass while a worker is blocked. The worker touches the pass
-/// only under this object's monitor, and reads outside of it.
+/// The event loop can [#takeBack] the pass while a worker is blocked. The worker accesses the pass
+/// only under this object's monitor, and reads from disk outside of it.
 final class ColdPass {
-    /// A worker then lets other readers of its directory go first.
+    /// The number of blocking reads after which a worker yields to other readers of its directory.
     private static final int READS_PER_TURN = 16;
 
     private final PartitionReads reads;
@@ -24,13 +24,13 @@ final class ColdPass {
     private boolean isTakenBack;
 
     interface Listener {
-        /// Called once, on a worker, also if the pass was taken back. The pass may be incomplete.
+        /// Called once, on a worker, even if the pass was taken back. The pass may be incomplete.
         ///
-        /// @param hasFailed whether a bug ended it
+        /// @param hasFailed whether the pass ended with an internal error
         void onEnd(ColdPass pass, boolean hasFailed);
     }
 
-    /// @param reads stopped before a read that has to wait
+    /// @param reads a pass that stopped before a read that would block
     ColdPass(PartitionReads reads, ColdReads coldReads, Listener listener) {
         this.reads = reads;
         this.coldReads = coldReads;
@@ -38,7 +38,7 @@ final class ColdPass {
         this.directory = reads.directory(reads.next());
     }
 
-    /// @return false if there are no workers any more
+    /// @return false if the workers have shut down
     boolean start() {
         return coldReads.execute(directory, this::work);
     }
@@ -47,7 +47,7 @@ final class ColdPass {
         return reads;
     }
 
-    /// The log directory that the pass waits for.
+    /// The log directory that the pass is waiting for.
     Path logDirectory() {
         return ColdReads.logDirectory(directory);
     }
@@ -72,7 +72,7 @@ final class ColdPass {
             isHandedOn = readOn() && start();
             hasFailed = false;
         } catch (FetchRights.UnknownYetException _) {
-            // The loop runs into the same partition, and queries the authorizer.
+            // The event loop will reach the same partition and query the authorizer.
             hasFailed = false;
         } finally {
             if (!isHandedOn) {

@@ -17,18 +17,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A fetch request within its session: what to read, and what of that to answer. Source: KIP-227.
+/// A fetch request in the context of its session: which partitions to read, and which results to
+/// return. Source: KIP-227.
 ///
 /// | request | kind |
 /// | --- | --- |
-/// | id 0 or any, epoch -1 | sessionless; a session of that id ends |
-/// | epoch 0 | full; a new session is made with the answer if there is room |
-/// | id > 0, epoch > 0 | incremental; only news is told |
-/// | otherwise, or out of step | refused at the top level |
+/// | any ID, epoch -1 | sessionless; closes the session with that ID, if any |
+/// | epoch 0 | full; the response creates a new session if there is room |
+/// | ID > 0, epoch > 0 | incremental; only changes are returned |
+/// | unknown ID or wrong epoch | rejected with a top-level error |
 sealed interface FetchContext {
-    /// The context of a request.
+    /// Returns the context of a request.
     ///
-    /// @param rights `FetchRights.changes`
+    /// @param rights the current [dev.odradek.broker.dispatch.FetchRights#changes]
     static FetchContext open(
             FetchSessions sessions,
             FetchRequest request,
@@ -67,67 +68,67 @@ sealed interface FetchContext {
         return new Incremental(session, FetchSession.nextEpoch(epoch));
     }
 
-    /// What to read now, in the order in which to fill the answer. A session leaves out what it
-    /// knows to have nothing new, so this may differ from time to time.
+    /// Returns the partitions to read now, in the order in which they fill the response. A session
+    /// omits partitions known to be unchanged, so the result may differ between calls.
     List<SessionPartition> partitions(ReadBound bound);
 
-    /// How many partitions the fetcher reads, those included that [#partitions] leaves out.
+    /// The number of partitions in the fetch, including those that [#partitions] omits.
     int size();
 
-    /// Whether a later request of the session has taken its place.
+    /// Whether a later request of the session has superseded this one.
     default boolean isOver() {
         return false;
     }
 
-    /// Counts what has happened to the partitions that the context watches; rises. Always 0 where
-    /// it watches none.
+    /// A counter that increases with each event on a watched partition. Always 0 if the context
+    /// watches none.
     default long changes() {
         return 0;
     }
 
-    /// Has `fetch` told of what happens to the partitions, until [#unwatch].
+    /// Notifies `fetch` of events on the partitions until [#unwatch] is called.
     ///
-    /// @param reads what was read of [#partitions]
-    /// @return false where the fetch has to see to that by itself
+    /// @param reads the results of reading [#partitions]
+    /// @return false if the fetch must watch the partitions itself
     default boolean watch(PartitionListener fetch, List<PartitionRead> reads, ReadBound bound) {
         return false;
     }
 
-    /// Ends what [#watch] began.
+    /// Stops the notifications started by [#watch].
     default void unwatch(PartitionListener fetch) {}
 
-    /// Has the topics of its partitions count the fetch, unless the session does.
+    /// Counts the fetch in the metrics of its topics, unless the session does so.
     default void countFetch() {}
 
-    /// Puts the answer together.
+    /// Builds the response.
     ///
     /// @param reads one for each of [#partitions], in that order
     FetchResponse answer(List<PartitionRead> reads, ReadBound bound);
 
-    /// What was read for one partition.
+    /// The result of reading one partition.
     ///
-    /// @param source where it was read; null when this broker has no such partition
+    /// @param source the partition that was read, or null if this broker does not host it
     record PartitionRead(
             SessionPartition partition, PartitionData data, @Nullable Partition source) {
         boolean hasRecords() {
             return sizeBytes() > 0;
         }
 
-        /// Bytes of the records; 0 when there are none.
+        /// The size of the records in bytes; 0 if there are none.
         int sizeBytes() {
             RecordBytes records = data.records();
             return records == null ? 0 : records.sizeBytes();
         }
 
-        /// Whether the cluster has no such partition, as far as this broker knows, or as far as the
-        /// fetcher may know.
+        /// Whether the partition is unknown to this broker or hidden from the client by
+        /// authorization.
         boolean isUnknown() {
             return data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
                     || data.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()
                     || data.errorCode() == ErrorCode.UNKNOWN_TOPIC_ID.code();
         }
 
-        /// Gives back the file that the records lie in; the read is of no use afterwards.
+        /// Releases the segment file that holds the records. The result must not be used afterward.
         void release() {
             if (data.records() instanceof LogSlice slice) {
                 slice.release();
@@ -135,7 +136,7 @@ sealed interface FetchContext {
         }
     }
 
-    /// The session is not known, or out of step with the request.
+    /// A request whose session is unknown or does not match it.
     record Refused(ErrorCode error) implements FetchContext {
         @Override
         public List<SessionPartition> partitions(ReadBound bound) {
@@ -153,7 +154,7 @@ sealed interface FetchContext {
         }
     }
 
-    /// The request itself names all partitions.
+    /// A request that lists all of its partitions.
     sealed interface Listed extends FetchContext {
         List<SessionPartition> all();
 
@@ -173,7 +174,7 @@ sealed interface FetchContext {
         }
     }
 
-    /// Nothing is remembered.
+    /// A request without a session.
     record Sessionless(List<SessionPartition> all) implements Listed {
         @Override
         public FetchResponse answer(List<PartitionRead> reads, ReadBound bound) {
@@ -181,7 +182,7 @@ sealed interface FetchContext {
         }
     }
 
-    /// The first of a session.
+    /// The first request of a session.
     record Full(
             FetchSessions sessions,
             List<SessionPartition> all,
@@ -202,9 +203,9 @@ sealed interface FetchContext {
         }
     }
 
-    /// A later one of a session.
+    /// A subsequent request of a session.
     ///
-    /// @param epoch the session's as long as no later request has come
+    /// @param epoch the session's epoch until a later request arrives
     record Incremental(FetchSession session, int epoch) implements FetchContext {
         @Override
         public List<SessionPartition> partitions(ReadBound bound) {
@@ -275,7 +276,8 @@ sealed interface FetchContext {
         return keys;
     }
 
-    /// Neighbours of one topic share an entry, as the order of the answer is the order of service.
+    /// Groups only adjacent partitions of a topic, because the response must keep the order in
+    /// which they were served.
     private static List<FetchableTopicResponse> grouped(List<PartitionRead> reads) {
         List<FetchableTopicResponse> topics = new ArrayList<>();
         FetchableTopicResponse last = null;

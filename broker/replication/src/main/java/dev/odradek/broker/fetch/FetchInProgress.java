@@ -23,22 +23,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One fetch from its first read to its answer.
+/// One fetch, from its first read to its response.
 ///
 /// ```
-///   start -> read -> enough, or nothing to wait for -> answered
-///              ^        | too little
+///   start -> read -> enough data, or nothing to wait for -> completed
+///              ^        | too little data
 ///              |        v
-///              +---- parked: watches its partitions, and a timer -> read once more, answered
+///              +---- parked: watches its partitions and a timer -> timeout: final read, completed
 ///            progress
 /// ```
 ///
-/// A read that would have to wait for a disk is done by a worker, and goes on here once it has it.
-/// So it does when somebody had to be asked whether it may be done. If a disk takes too long and
-/// the fetch has partitions elsewhere, it goes on without that log directory.
+/// A read that would block on a disk runs on a worker, and the fetch then resumes on its event
+/// loop. The same applies to a blocking authorizer call. If a disk is too slow and the fetch has
+/// partitions in other log directories, it continues without the slow directory.
 ///
-/// Whoever appends only counts bytes; when enough have come the fetch is woken on its loop, once.
-@OwnedBy("the event loop of its connection; the counter of missing bytes is shared")
+/// Appending threads only count bytes. Once enough have arrived, the fetch is woken up on its event
+/// loop, once.
+@OwnedBy("the event loop of its connection; missingBytes is shared")
 final class FetchInProgress implements PartitionListener {
     /// Half of the clients' default `fetch.max.wait.ms`.
     static final long DISK_WAIT_MS = 250;
@@ -51,23 +52,24 @@ final class FetchInProgress implements PartitionListener {
     private final TaskQueue loop;
     private final Consumer<FetchResponse> answer;
 
-    /// At most 0: wake up. Long, so that no number of changes makes it positive again.
+    /// The fetch wakes up when this reaches 0 or less. A long, so that repeated decrements cannot
+    /// wrap around.
     private final AtomicLong missingBytes = new AtomicLong();
 
     private List<Partition> watched = List.of();
-    // Those that were not there when the fetch came: they do not keep it from waiting for the
-    // others, or their client would ask again at once, for ever. One that goes later ends the wait.
+    // Partitions that were unknown when the fetch arrived. They do not end the wait, or the client
+    // would retry in a tight loop. A partition that is deleted later does end it.
     private Set<SessionPartition> unknownAtFirst = Set.of();
     private long changesSeen;
     private @Nullable ScheduledTask timer;
     private int watchedAtFirst;
     private boolean timeIsUp;
-    // Whether the read goes on elsewhere, so that nobody else begins another.
+    // Whether a read is in progress on another thread, in which case no second read may start.
     private boolean readingElsewhere;
     private boolean answered;
     private @Nullable ColdPass coldPass;
     private @Nullable ScheduledTask diskTimer;
-    // Log directories in which a read of this fetch is overdue. Read by workers, too.
+    // Log directories in which a read of this fetch is overdue. Also read by workers.
     private volatile Set<Path> overdue = Set.of();
 
     FetchInProgress(
@@ -87,7 +89,7 @@ final class FetchInProgress implements PartitionListener {
         this.answer = answer;
     }
 
-    /// @return whether the answer was given
+    /// @return whether the fetch has already completed
     boolean start() {
         read();
         return answered;
@@ -97,8 +99,8 @@ final class FetchInProgress implements PartitionListener {
     public void onProgress(int sizeBytes) {
         long before = missingBytes.getAndAdd(-(long) sizeBytes);
         if (before > 0 && before <= sizeBytes) {
-            // A loop that is full, or has ended, refuses; the one who appended has no part in that,
-            // and on the full one the timer still runs.
+            // A full or stopped event loop rejects the task. That must not fail the append, and on
+            // a full loop the timer still fires.
             loop.offer(this::wake);
         }
     }
@@ -108,7 +110,8 @@ final class FetchInProgress implements PartitionListener {
         onProgress(Integer.MAX_VALUE);
     }
 
-    /// Nobody waits for the answer any more: gives an empty one. On the loop.
+    /// Completes the fetch with an empty response, because its result is no longer needed. Called
+    /// on the event loop.
     void giveUp() {
         if (!answered) {
             ColdPass pass = coldPass;
@@ -120,7 +123,7 @@ final class FetchInProgress implements PartitionListener {
         }
     }
 
-    /// Reads here what is in memory; what is not is waited for elsewhere.
+    /// Reads data that is in memory on the event loop, and leaves the rest to a worker.
     private void read() {
         changesSeen = context.changes();
         List<SessionPartition> wanted = context.partitions(params.bound());
@@ -147,11 +150,13 @@ final class FetchInProgress implements PartitionListener {
         }
     }
 
-    /// @return false when there are no workers any more, and everything was read here
+    /// Hands the pass to a worker.
+    ///
+    /// @return false if the workers have shut down and everything was read on this thread
     private boolean isLeftToWorker(PartitionReads reads) {
         var pass = new ColdPass(reads, coldReads, this::comeBack);
         if (!pass.start()) {
-            // The node stops.
+            // The node is shutting down.
             reads.run();
             return false;
         }
@@ -189,28 +194,28 @@ final class FetchInProgress implements PartitionListener {
         return pass.reads();
     }
 
-    /// On a worker.
+    /// Called on a worker.
     private void comeBack(ColdPass pass, boolean hasFailed) {
         if (!loop.tryExecute(() -> onColdPassEnd(pass, hasFailed))) {
-            // The connection has ended with its loop.
+            // The event loop has shut down, which closed the connection.
             pass.releaseUnlessTakenBack();
         }
     }
 
     private void onColdPassEnd(ColdPass pass, boolean hasFailed) {
         if (!pass.equals(coldPass)) {
-            // The directory works again, and may have records for a fetch that is parked.
+            // The directory is responsive again, and may have records for a parked fetch.
             setOverdue(pass.logDirectory(), false);
             wake();
         } else if (hasFailed) {
-            // By a bug. The client gets a response all the same.
+            // The pass failed with an internal error. The client still gets a response.
             giveUp();
         } else {
             read(takeBack(pass));
         }
     }
 
-    /// Has somebody asked what may be read, and goes on then.
+    /// Authorizes the remaining partitions asynchronously, then resumes the pass.
     private void ask(PartitionReads reads) {
         readingElsewhere = true;
         params.rights().ask(reads.left(), params.fetcher().isFollower(), () -> comeBack(reads));
@@ -231,7 +236,7 @@ final class FetchInProgress implements PartitionListener {
                     goOn(reads);
                 });
         if (!isAccepted) {
-            // The connection has ended with its loop.
+            // The event loop has shut down, which closed the connection.
             reads.release();
         }
     }
@@ -280,12 +285,13 @@ final class FetchInProgress implements PartitionListener {
         return unknown;
     }
 
-    /// Those that can have news.
+    /// Returns the hosted partitions, which are the only ones that can be watched.
     private static List<Partition> sources(List<PartitionRead> reads) {
         return reads.stream().flatMap(read -> Stream.ofNullable(read.source())).toList();
     }
 
-    /// What came between the read and the watch was told to nobody.
+    /// Detects changes between the read and the start of the watch, for which there was no
+    /// notification.
     private boolean changedMeanwhile(List<PartitionRead> reads) {
         for (PartitionRead read : reads) {
             Partition source = read.source();
@@ -349,15 +355,16 @@ final class FetchInProgress implements PartitionListener {
         return unknown == reads.reads().size() && unknown == context.size();
     }
 
-    /// Whether the partition's error is no reason to answer at once. It is for a follower: that
-    /// asks for the partition again by itself, and somebody may wait for it to have the records.
+    /// Whether the fetch may keep waiting despite the partition's error. Never true for a follower,
+    /// which retries the partition itself, and whose replication a producer may be waiting for.
     private boolean waitsThough(PartitionRead read) {
         return read.isUnknown()
                 && !params.fetcher().isFollower()
                 && (timer == null || unknownAtFirst.contains(read.partition()));
     }
 
-    /// Somebody waits until followers have deleted what the leader has.
+    /// Whether the follower's log start offset is behind the leader's. A DeleteRecords request may
+    /// be waiting for it to catch up.
     private boolean isToDeleteRecords(PartitionRead read) {
         long start = read.partition().position().fetcherLogStartOffset();
         return params.fetcher().isFollower() && start >= 0 && read.data().logStartOffset() > start;

@@ -8,11 +8,11 @@ import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.partition.WaitingRequests;
 import java.util.List;
 
-/// What is counted of fetches, here or with the topics that are read.
+/// Records fetch metrics, both broker-wide and for the topics that are read.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class FetchMeters {
-    /// Most fetches find nothing, and need no time.
+    /// Marks a time that has not been read yet. Most fetches find no data and never need the clock.
     private static final long NOT_YET = Long.MIN_VALUE;
 
     private final Clock clock;
@@ -28,22 +28,22 @@ public final class FetchMeters {
         evictedSessions = new Meter("evictions", clock);
     }
 
-    /// Fetches that wait for more to read.
+    /// The fetches that are waiting for more data.
     public WaitingRequests waiting() {
         return waiting;
     }
 
-    /// How often consumers did not get what they wanted to wait for.
+    /// The rate of consumer fetches that expired before reaching their minimum bytes.
     public Meter expiredOfConsumers() {
         return expiredOfConsumers;
     }
 
-    /// How often followers did not.
+    /// The rate of follower fetches that expired before reaching their minimum bytes.
     public Meter expiredOfFollowers() {
         return expiredOfFollowers;
     }
 
-    /// Sessions that had to make room for others.
+    /// The rate of sessions evicted to make room for others.
     public Meter evictedSessions() {
         return evictedSessions;
     }
@@ -52,7 +52,7 @@ public final class FetchMeters {
         (fetcher.isFollower() ? expiredOfFollowers : expiredOfConsumers).mark(1);
     }
 
-    /// These records are sent.
+    /// Records the bytes sent in a response.
     void onAnswer(List<PartitionRead> reads, Fetcher fetcher) {
         long nowNanos = NOT_YET;
         for (PartitionRead read : reads) {

@@ -3,14 +3,14 @@ package dev.odradek.broker.fetch;
 import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.log.ReadBound;
 
-/// What holds for all partitions of one fetch.
+/// The parameters that apply to all partitions of one fetch.
 ///
-/// @param bound up to where the fetcher may read
-/// @param bytesMax of the whole answer, apart from a first batch that is larger
-/// @param bytesMin fewer bytes than this are worth a wait
-/// @param waitMsMax how long the wait may be; 0 for none
-/// @param byTopicId whether topics are named by id
-/// @param rights of whoever fetches
+/// @param bound the offset up to which the fetcher may read
+/// @param bytesMax the size limit of the whole response; a first batch may exceed it
+/// @param bytesMin the fetch waits while it has fewer bytes than this
+/// @param waitMsMax the maximum wait; 0 for no wait
+/// @param byTopicId whether topics are identified by topic ID
+/// @param rights authorizes the partitions for the fetcher
 record FetchParams(
         Fetcher fetcher,
         ReadBound bound,

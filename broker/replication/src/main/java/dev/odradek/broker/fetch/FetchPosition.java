@@ -1,12 +1,12 @@
 package dev.odradek.broker.fetch;
 
-/// Where and how much a fetcher wants to read of one partition.
+/// A fetcher's position and size limit for one partition.
 ///
-/// @param fetchOffset first offset wanted
-/// @param bytesMax at most so many bytes of this partition, apart from a first batch that is larger
-/// @param currentLeaderEpoch the epoch the fetcher believes in; -1 when it does not say (KIP-320)
-/// @param lastFetchedEpoch epoch of the last record it has; -1 when it does not say (KIP-595)
-/// @param fetcherLogStartOffset a follower's own log start; -1 for consumers
+/// @param fetchOffset the first offset to read
+/// @param bytesMax the size limit for this partition; a first batch may exceed it
+/// @param currentLeaderEpoch the leader epoch known to the fetcher; -1 if not provided (KIP-320)
+/// @param lastFetchedEpoch the epoch of the fetcher's last record; -1 if not provided (KIP-595)
+/// @param fetcherLogStartOffset a follower's own log start offset; -1 for consumers
 public record FetchPosition(
         long fetchOffset,
         int bytesMax,

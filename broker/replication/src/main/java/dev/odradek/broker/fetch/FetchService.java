@@ -13,17 +13,18 @@ import dev.odradek.wire.message.FetchResponse;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves fetches: finds the session, reads, and parks the fetch when it has too little.
+/// Serves fetches: finds the session, reads the partitions, and parks the fetch if there is too
+/// little data.
 ///
-/// Threads: a fetch runs on the event loop it came in on; its reads of what is not in memory run on
-/// the workers of [ColdReads].
+/// Threads: a fetch runs on the event loop that received it; reads of data that is not in memory
+/// run on the workers of [ColdReads].
 public final class FetchService {
     private static final byte READ_COMMITTED = 1;
 
-    /// The replica id of a fetcher that is a consumer.
+    /// The replica ID of a consumer.
     private static final int CONSUMER = -1;
 
-    /// The replica id of a tool that reads as if it were a follower, but is none.
+    /// The replica ID of a debugging tool that reads like a follower without being one.
     private static final int DEBUGGING_CONSUMER = -2;
 
     private static final int FIRST_VERSION_WITH_RACK = 11;
@@ -36,14 +37,14 @@ public final class FetchService {
     private final Limits limits;
     private final FetchMeters meters;
 
-    /// What a node allows.
+    /// The node's limits on fetches.
     ///
-    /// @param responseBytesMax of one answer (`fetch.max.bytes`)
-    /// @param waitMsMax longer waits are cut to this
+    /// @param responseBytesMax the size limit of one response (`fetch.max.bytes`)
+    /// @param waitMsMax longer wait times are capped at this value
     public record Limits(int responseBytesMax, long waitMsMax) {}
 
-    /// @param selector where consumers that name their rack are sent
-    /// @param throttle of what followers are sent
+    /// @param selector chooses the preferred read replica for consumers that specify a rack
+    /// @param throttle limits the data sent to followers
     public FetchService(
             PartitionLookup lookup,
             ReplicaSelector selector,
@@ -69,13 +70,14 @@ public final class FetchService {
         return sessions;
     }
 
-    /// Starts to serve a fetch.
+    /// Starts serving a fetch.
     ///
-    /// @param rights of whoever fetches
-    /// @param loop the event loop of the connection; the caller
-    /// @param answer takes the response, on that loop; with an error at its top level when the
-    ///   request as a whole is refused
-    /// @return ends the wait with an empty answer, on that loop; null when the answer was given
+    /// @param rights authorizes the partitions for the fetcher
+    /// @param loop the connection's event loop, on which this method is called
+    /// @param answer receives the response on that loop; it has a top-level error if the whole
+    ///   request is rejected
+    /// @return a task, to be run on that loop, that ends the wait with an empty response; null if
+    ///   the fetch has already completed
     public @Nullable Runnable fetch(
             FetchRequest request,
             short version,

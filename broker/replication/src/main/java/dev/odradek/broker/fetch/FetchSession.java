@@ -14,25 +14,25 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// An incremental fetch session (KIP-227): the partitions a fetcher reads, in the order in which it
-/// is served next, so that requests name only what changed.
+/// An incremental fetch session (KIP-227). It keeps a fetcher's partitions in the order in which
+/// they are served next, so that requests list only what changed.
 ///
 /// ```
-///   full request (id 0, epoch 0) -> session with epoch 1
-///   incremental request (id, epoch n) -> answered, epoch n + 1; 2^31 - 1 wraps to 1
-///   request with epoch -1 -> session ends
+///   full request (ID 0, epoch 0) -> session with epoch 1
+///   incremental request (ID, epoch n) -> response, epoch n + 1; 2^31 - 1 wraps to 1
+///   request with epoch -1 -> session is closed
 /// ```
 ///
-/// Partitions of which there is nothing new to tell are not read again until something happens to
-/// them, and are watched from one fetch to the next: what a fetch costs depends on the partitions
-/// in use, not on all. One to which something happens while no fetch waits is watched no longer, so
-/// that a session whose client is gone costs those who append nothing.
-@OwnedBy("its own monitor; FetchSessions takes it last")
+/// Unchanged partitions are watched from one fetch to the next, and are not read again until they
+/// change. The cost of a fetch therefore depends on its active partitions, not on the session size.
+/// A partition that changes while no fetch is waiting stops being watched, so an abandoned session
+/// adds no cost to appends.
+@OwnedBy("its own monitor, which is acquired after that of FetchSessions")
 final class FetchSession {
     static final int INITIAL_EPOCH = 0;
     static final int FINAL_EPOCH = -1;
 
-    /// As often as meters look at what they have counted.
+    /// Matches the tick interval of meters.
     private static final long COUNT_MS = 5_000;
 
     private final int id;
@@ -50,7 +50,7 @@ final class FetchSession {
     private long rightsChanges;
     private boolean ended;
 
-    /// Stands between one partition and the fetch that waits, if any does.
+    /// Relays the events of one partition to the waiting fetch, if there is one.
     private final class Watcher implements PartitionListener {
         private final SessionPartition partition;
 
@@ -88,8 +88,8 @@ final class FetchSession {
         return id;
     }
 
-    /// Whether a follower reads through it; such sessions, while in use, are not evicted for a
-    /// consumer's.
+    /// Whether the session belongs to a follower. An active follower session is never evicted for a
+    /// consumer session.
     boolean isFollower() {
         return follower;
     }
@@ -106,16 +106,16 @@ final class FetchSession {
         return partitions.size();
     }
 
-    /// Fills a new session with what its first request asked for.
+    /// Populates a new session with the partitions of its first request.
     synchronized void begin(List<SessionPartition> wanted) {
         wanted.forEach(partition -> partitions.put(partition.key(), partition));
     }
 
-    /// Takes the next request in.
+    /// Applies the next incremental request to the session.
     ///
-    /// @return INVALID_FETCH_SESSION_EPOCH when `requestEpoch` is not the one expected: the answer
-    ///   to an earlier request was lost, or two fetchers share the session;
-    ///   FETCH_SESSION_TOPIC_ID_ERROR when topics are named in another way than before
+    /// @return NONE on success; INVALID_FETCH_SESSION_EPOCH if `requestEpoch` is not the expected
+    ///   epoch, because an earlier response was lost or two fetchers share the session;
+    ///   FETCH_SESSION_TOPIC_ID_ERROR if the request switches between topic IDs and names
     synchronized ErrorCode take(
             int requestEpoch,
             boolean requestByTopicId,
@@ -138,18 +138,18 @@ final class FetchSession {
         }
         PartitionListener earlier = waiting;
         if (earlier != null) {
-            // It keeps the answer to this one waiting.
+            // Wake the earlier fetch, because its response must be sent before this one.
             earlier.onChange();
         }
         return ErrorCode.NONE;
     }
 
-    /// A follower that has registered anew is told nothing new by that, but the leader learns who
-    /// it is now only where it reads (KIP-903); and who may not read a partition any more is told
-    /// there: all partitions are read once more.
+    /// Forces all partitions to be read again if the follower's broker epoch or the permissions
+    /// have changed. Only a read updates the follower's broker epoch on the leader (KIP-903) or
+    /// reports a revoked permission.
     ///
-    /// @param epoch of the follower's registration; -1 when it does not say
-    /// @param rights `FetchRights.changes`
+    /// @param epoch the follower's broker epoch; -1 if not provided
+    /// @param rights the current [dev.odradek.broker.dispatch.FetchRights#changes]
     synchronized void fetchedBy(long epoch, long rights) {
         if (epoch != brokerEpoch || rights != rightsChanges) {
             brokerEpoch = epoch;
@@ -178,14 +178,13 @@ final class FetchSession {
         }
     }
 
-    /// Each fetch counts for the topics of all partitions, those included that are not looked at
-    /// for it. So they count it later, many fetches at once.
+    /// Updates the per-topic fetch counts in bulk. Every fetch counts for all topics in the
+    /// session, including those of partitions that it does not read.
     private void countFetches() {
         SessionPartition.count(partitions.values(), each -> each.fetched(fetches));
     }
 
-    /// The partitions to read now, in that order; those are left out of which nothing new can be
-    /// told.
+    /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
     synchronized List<SessionPartition> toRead(ReadBound bound) {
         List<SessionPartition> found = new ArrayList<>();
         for (SessionPartition partition : partitions.values()) {
@@ -196,25 +195,25 @@ final class FetchSession {
         return found;
     }
 
-    /// Whether a later request has come than the one that made `expectedEpoch` the session's.
+    /// Whether a request has arrived since the one that set the session epoch to `expectedEpoch`.
     synchronized boolean isPast(int expectedEpoch) {
         return expectedEpoch != epoch;
     }
 
-    /// Counts what has happened to partitions that are watched; rises.
+    /// A counter that increases with each event on a watched partition.
     long changes() {
         return changes.get();
     }
 
-    /// A fetch that has read what there is waits from now on for more, until [#leave]. Of two that
-    /// wait at a time only the later one is told; the answer of the other would be refused anyway.
+    /// Registers a fetch that waits for more data, until [#leave]. If two fetches wait at once,
+    /// only the later one is notified; the earlier one would fail with an invalid epoch anyway.
     synchronized void await(PartitionListener fetch, List<PartitionRead> reads, ReadBound bound) {
         settle(reads, bound);
         waiting = fetch;
     }
 
-    /// The fetch does not wait any more.
-    @SuppressWarnings("ReferenceEquality") // that very one
+    /// Deregisters a waiting fetch.
+    @SuppressWarnings("ReferenceEquality") // Compares identity on purpose.
     synchronized void leave(PartitionListener fetch) {
         if (waiting == fetch) {
             waiting = null;
@@ -241,18 +240,19 @@ final class FetchSession {
         }
     }
 
-    /// Nobody comes back for the session.
+    /// Closes the session and stops watching its partitions.
     synchronized void end() {
         ended = true;
         countFetches();
         partitions.values().forEach(SessionPartition::unwatch);
     }
 
-    /// Picks what an answer has to tell, and remembers it as told. What has records goes to the end
-    /// of the line, so that a small answer starves nobody.
+    /// Selects the results that the response must include, and records them as sent. Partitions
+    /// that returned records move to the end of the order, so that a small response limit starves
+    /// no partition.
     ///
-    /// @param expectedEpoch the session's when no later request has come meanwhile
-    /// @return null when one has
+    /// @param expectedEpoch the session epoch, unless a later request has arrived
+    /// @return null if a later request has arrived
     synchronized @Nullable List<PartitionRead> tell(
             int expectedEpoch, List<PartitionRead> reads, ReadBound bound) {
         if (expectedEpoch != epoch) {

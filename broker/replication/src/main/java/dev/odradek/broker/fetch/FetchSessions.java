@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// All fetch sessions of the node, bounded in number. When it is full, a newcomer takes the place
-/// of the session that was not used for the longest time, if that was long; else a follower's takes
-/// that of a consumer's, or a larger one that of a smaller one which had its time. A client that
-/// never comes back for its session costs at most one slot. Source: KIP-227, Kafka's
+/// The node's bounded cache of fetch sessions. When it is full, a new session evicts the least
+/// recently used one if that has been idle for the eviction time. Otherwise a follower session
+/// evicts a consumer session, or a larger session evicts a smaller one that is older than the
+/// eviction time. An abandoned session costs at most one slot. Source: KIP-227, Kafka's
 /// FetchSessionCacheShard.
 ///
-/// Thread-safe. Only the creation of a session takes the monitor.
+/// Thread-safe. Only session creation takes the monitor.
 public final class FetchSessions {
     /// Sessions may shrink, so the result of a search for a victim is reused only for this long.
     private static final long REJECTION_MS = 1_000;
@@ -23,17 +23,17 @@ public final class FetchSessions {
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
     private Runnable onEviction = () -> {};
 
-    /// A client without a session requests one with every fetch. The last rejection spares each of
-    /// these fetches a search of all sessions.
+    /// A client without a session requests one with every fetch. Caching the last rejection saves
+    /// each of these fetches a scan of all sessions.
     private volatile @Nullable Rejection rejection;
 
-    /// No session could be evicted for a newcomer of this worth, and none ages enough before
-    /// `untilMs`.
+    /// Records that no session could be evicted for a new session of this priority, and that none
+    /// becomes evictable by age before `untilMs`.
     private record Rejection(Worth worth, long untilMs) {}
 
-    /// @param slots sessions at most (`max.incremental.fetch.session.cache.slots`); 0 turns
-    ///   sessions off
-    /// @param evictionMs a session unused for so long may be evicted
+    /// @param slots the maximum number of sessions (`max.incremental.fetch.session.cache.slots`); 0
+    ///   disables sessions
+    /// @param evictionMs the idle time after which a session may be evicted
     ///   (`min.incremental.fetch.session.eviction.ms`)
     public FetchSessions(int slots, long evictionMs, RandomGenerator random) {
         this.slots = slots;
@@ -45,12 +45,12 @@ public final class FetchSessions {
         return sessions.size();
     }
 
-    /// How many partitions they have, together.
+    /// The total number of partitions in all sessions.
     public long partitions() {
         return sessions.values().stream().mapToLong(FetchSession::size).sum();
     }
 
-    /// From now on `told` hears of each that has to make room; with the monitor held.
+    /// Sets the callback for evictions, which runs with the monitor held.
     synchronized void onEviction(Runnable told) {
         onEviction = told;
     }
@@ -66,10 +66,10 @@ public final class FetchSessions {
         }
     }
 
-    /// Makes a session if there is room.
+    /// Creates a session if there is room.
     ///
-    /// @param size partitions it will hold
-    /// @return null when the fetcher has to go on without a session
+    /// @param size the number of partitions that it will hold
+    /// @return null if the fetcher must continue without a session
     @Nullable FetchSession create(boolean follower, boolean byTopicId, int size, long nowMs) {
         Rejection last = rejection;
         boolean isHopeless =
@@ -122,7 +122,7 @@ public final class FetchSessions {
         return true;
     }
 
-    /// What a session is worth to the cluster.
+    /// The eviction priority of a session. The lowest is evicted first.
     private record Worth(boolean follower, int size, int id) implements Comparable<Worth> {
         private static final Comparator<Worth> ORDER =
                 Comparator.comparing(Worth::follower)

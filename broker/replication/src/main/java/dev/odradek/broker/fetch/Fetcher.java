@@ -1,11 +1,11 @@
 package dev.odradek.broker.fetch;
 
-/// Who fetches.
+/// The sender of a fetch.
 ///
-/// @param replicaId broker id of a follower; negative for all others
-/// @param brokerEpoch of a follower's registration; -1 when it does not say
-/// @param anyReplica whether it may be served by a broker that does not lead (KIP-392)
-/// @param rack of a consumer; empty when it has none
+/// @param replicaId the broker ID of a follower; negative for all other fetchers
+/// @param brokerEpoch a follower's broker epoch; -1 if not provided
+/// @param anyReplica whether a follower replica may serve the fetch (KIP-392)
+/// @param rack a consumer's rack; empty if it has none
 record Fetcher(int replicaId, long brokerEpoch, boolean anyReplica, String rack) {
     boolean isFollower() {
         return replicaId >= 0;

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads one partition for a fetch: finds it, checks what the fetcher believes about its leader,
-/// and takes a slice of the log. Errors are answers; nothing is thrown for what a client may cause.
+/// Reads one partition for a fetch: looks it up, validates the fetcher's leader epoch, and takes a
+/// slice of the log. Any failure that a client can cause is returned as an error code, not thrown.
 final class PartitionReader {
     private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
     private static final BugLog bugs = new BugLog(log);
@@ -48,7 +48,7 @@ final class PartitionReader {
         this.throttle = throttle;
     }
 
-    /// The directory that a read of the partition would wait for.
+    /// Returns the directory that a read of the partition would block on.
     Path directory(SessionPartition wanted, boolean byTopicId) {
         FetchKey key = wanted.key();
         return switch (lookup.find(key.topicId(), key.topic(), key.partition(), byTopicId)) {
@@ -57,10 +57,10 @@ final class PartitionReader {
         };
     }
 
-    /// @param bytesMax what is left of the whole answer; with `atLeastOneBatch` a larger first
-    ///   batch is read all the same
-    /// @param isSkipped whether a partition's directory is too slow to wait for; then the read
-    ///   returns no records unless all of them are in memory
+    /// @param bytesMax the space left in the response; with `atLeastOneBatch`, a larger first batch
+    ///   is still read
+    /// @param isSkipped whether a partition's directory is too slow to wait for; if so, the read
+    ///   returns records only if all of them are in memory
     PartitionRead read(
             SessionPartition wanted,
             FetchParams params,
@@ -82,8 +82,8 @@ final class PartitionReader {
         };
     }
 
-    /// A session knows the topic of an id that the cluster does not know any more: it was deleted,
-    /// and may have been made again, with another id.
+    /// Refines UNKNOWN_TOPIC_ID when the session knows the topic's name: the topic was deleted, and
+    /// may have been recreated with another ID.
     private ErrorCode gone(SessionPartition wanted, ErrorCode error) {
         String name = wanted.name();
         if (error != ErrorCode.UNKNOWN_TOPIC_ID || name == null) {
@@ -95,8 +95,8 @@ final class PartitionReader {
         };
     }
 
-    /// Reads without the partition's lock, and once more if its leader changed meanwhile: nobody is
-    /// told what a truncated log held (KAFKA-7395).
+    /// Reads without the partition's lock, and retries if the leader epoch changed in the meantime,
+    /// so that truncated records are never returned (KAFKA-7395).
     private PartitionRead fenced(
             SessionPartition wanted,
             Partition partition,
@@ -182,28 +182,29 @@ final class PartitionReader {
                 case LogRead.OutOfRange _ -> failed(wanted, ErrorCode.OFFSET_OUT_OF_RANGE);
             };
         } catch (LogFailureException e) {
-            log.error("{} cannot be read: {}", partition.topicPartition(), e.getMessage());
+            log.error("Failed to read partition {}, returning KAFKA_STORAGE_ERROR: {}", partition.topicPartition(), e.getMessage());
             return failed(wanted, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (NotResidentException e) {
-            // Not for here: the fetch goes on where it may wait.
+            // The caller repeats the read on a thread that may block.
             throw e;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            // The other partitions of the fetch are answered, and what was read of them is given
-            // back.
+            // Fail only this partition, so that the other reads of the fetch are still returned and
+            // released.
             bugs.report("reading " + partition.topicPartition(), bug);
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
             return failed(wanted, ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 
-    /// Whether the slice can be sent without a disk. A response cannot drop it once it has begun.
+    /// Whether the slice can be sent without disk I/O. It cannot be dropped once the response has
+    /// started.
     private static boolean isResident(LogSlice slice) {
         return slice.isEmpty()
                 || slice.lease().file().isResident(slice.position(), slice.sizeBytes());
     }
 
-    /// Whether a follower that is not in sync has to wait, since this broker sends too much
-    /// already.
+    /// Whether to withhold records from a follower outside the ISR because the leader replication
+    /// quota is exceeded.
     private boolean isHeldBack(Partition partition, LogSlice slice, Fetcher fetcher) {
         if (!fetcher.isFollower()
                 || slice.isEmpty()
@@ -220,7 +221,7 @@ final class PartitionReader {
         return false;
     }
 
-    /// Without a source: more records would not end the wait.
+    /// Returns an empty result without a source, because more records would not end the wait.
     private static PartitionRead heldBack(SessionPartition wanted, LogOffsets offsets) {
         PartitionData data = data(wanted, offsets).records(BufferedRecords.EMPTY);
         data.abortedTransactions(null);
@@ -236,7 +237,7 @@ final class PartitionReader {
                 position.fetcherLogStartOffset());
     }
 
-    /// The consumer is to read from another replica.
+    /// Returns a result that redirects the consumer to a preferred read replica.
     private static PartitionRead elsewhere(
             SessionPartition wanted, Partition partition, int brokerId) {
         PartitionData data =
@@ -284,8 +285,8 @@ final class PartitionReader {
         return new PartitionRead(wanted, data, partition);
     }
 
-    /// Kafka lists no aborted transactions (null) where a read failed, and an empty list where it
-    /// knows of no such partition.
+    /// As in Kafka, the aborted transactions are null after a failed read, and an empty list for an
+    /// unknown partition.
     static PartitionRead failed(SessionPartition wanted, ErrorCode error) {
         PartitionRead read =
                 new PartitionRead(

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// One pass over the partitions of a fetch. It may be begun by one thread and, when that could not
-/// go on, ended by another: never by two at a time.
+/// One pass over the partitions of a fetch. One thread may start it and another finish it if the
+/// first would block, but two never run it concurrently.
 final class PartitionReads implements Runnable {
     private final List<SessionPartition> wanted;
     private final FetchParams params;
@@ -19,7 +19,7 @@ final class PartitionReads implements Runnable {
     private final List<PartitionRead> reads;
     private int bytes;
 
-    // Computed when a directory is slow. Threads that race compute the same.
+    // Computed lazily when a directory is slow. Racing threads compute the same value.
     private volatile Spread spread = Spread.UNKNOWN;
 
     private enum Spread {
@@ -28,11 +28,13 @@ final class PartitionReads implements Runnable {
         SEVERAL_DIRECTORIES
     }
 
-    /// The next read of the pass. Immutable, so that a worker can do it while the pass goes on.
+    /// The next read of the pass. Immutable, so that a worker can perform it while the pass
+    /// continues.
     record Step(SessionPartition partition, int bytesMax, boolean atLeastOneBatch) {}
 
-    /// @param omitsPartitions whether the fetch has quiet partitions that `wanted` leaves out
-    /// @param isSlow whether the log directory of a partition's directory is slow; thread-safe
+    /// @param omitsPartitions whether the fetch has unchanged partitions that are not in the list
+    /// @param isSlow whether the log directory that contains a partition directory is slow;
+    ///   thread-safe
     PartitionReads(
             List<SessionPartition> wanted,
             boolean omitsPartitions,
@@ -47,13 +49,13 @@ final class PartitionReads implements Runnable {
         this.reads = new ArrayList<>(wanted.size());
     }
 
-    /// Reads the partitions that were not read yet. Partitions in a slow directory return only
-    /// records that are in memory, if the fetch has others.
+    /// Reads the remaining partitions. If the fetch has partitions elsewhere, those in a slow
+    /// directory return only records that are in memory.
     ///
-    /// @throws dev.odradek.base.disk.NotResidentException as the reads in an attempt do; those done
-    ///   before are kept
-    /// @throws FetchRights.UnknownYetException when somebody has to be asked about the next one; as
-    ///   above
+    /// @throws dev.odradek.base.disk.NotResidentException if a non-blocking read needs the disk;
+    ///   earlier results are kept
+    /// @throws FetchRights.UnknownYetException if the next partition needs a blocking authorizer
+    ///   call; earlier results are kept
     @Override
     public void run() {
         Predicate<Path> isSkipped = this::isSkipped;
@@ -67,7 +69,7 @@ final class PartitionReads implements Runnable {
         return reads.size() == wanted.size();
     }
 
-    /// The next read; there must be one.
+    /// Returns the next read. The pass must not be complete.
     Step next() {
         return new Step(wanted.get(reads.size()), params.bytesMax() - bytes, bytes == 0);
     }
@@ -77,9 +79,9 @@ final class PartitionReads implements Runnable {
         return reader.directory(step.partition(), params.byTopicId());
     }
 
-    /// Does a read without adding it. Thread-safe.
+    /// Performs a read without adding its result. Thread-safe.
     ///
-    /// @param mayWait whether to wait for a slow directory, too
+    /// @param mayWait whether to wait even for a slow directory
     PartitionRead read(Step step, boolean mayWait) {
         return reader.read(
                 step.partition(),
@@ -115,24 +117,24 @@ final class PartitionReads implements Runnable {
         return isSlow.test(directory) && mayDelayOthers();
     }
 
-    /// Those that are not read yet.
+    /// Returns the partitions that have not been read yet.
     List<FetchKey> left() {
         return wanted.subList(reads.size(), wanted.size()).stream()
                 .map(SessionPartition::key)
                 .toList();
     }
 
-    /// What was read, in the order of the partitions.
+    /// The results so far, in partition order.
     List<PartitionRead> reads() {
         return reads;
     }
 
-    /// Bytes of records that were read.
+    /// The total size of the records read so far, in bytes.
     int bytes() {
         return bytes;
     }
 
-    /// Gives back what was read.
+    /// Releases all results.
     void release() {
         reads.forEach(PartitionRead::release);
     }

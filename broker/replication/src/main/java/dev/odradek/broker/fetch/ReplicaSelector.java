@@ -2,18 +2,18 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.broker.partition.Partition;
 
-/// Sends consumers to a replica that is better for them than the leader. Source: KIP-392.
+/// Chooses a preferred read replica for a consumer. Source: KIP-392.
 @FunctionalInterface
 public interface ReplicaSelector {
-    /// The consumer stays with the leader.
+    /// No preferred read replica: the consumer keeps fetching from the leader.
     int NONE = -1;
 
-    /// Everybody stays with the leader.
+    /// A selector that keeps all consumers on the leader.
     ReplicaSelector LEADER = (_, _, _) -> NONE;
 
-    /// @param partition led here
-    /// @param rack of the consumer, not empty
-    /// @param offset that it wants to read
-    /// @return the broker id of an in-sync follower that has the offset, or [#NONE]
+    /// @param partition a partition that this broker leads
+    /// @param rack the consumer's rack; not empty
+    /// @param offset the fetch offset
+    /// @return the broker ID of an in-sync follower that has the offset, or [#NONE]
     int select(Partition partition, String rack, long offset);
 }

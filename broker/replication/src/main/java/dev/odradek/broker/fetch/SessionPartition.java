@@ -15,20 +15,21 @@ import dev.odradek.wire.message.FetchResponse.PartitionData;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a session remembers of one partition: what the fetcher wants, what it was last told, and,
-/// as long as nothing has changed since, that there is nothing to tell.
-@OwnedBy("its session's monitor; position and quiet are read by anybody")
+/// A session's state for one partition: the fetch position, the offsets last sent to the fetcher,
+/// and whether the partition is known to be unchanged since then.
+@OwnedBy("its session's monitor; position and quiet may be read by any thread")
 final class SessionPartition {
     private static final long NEVER_TOLD = -1;
 
     private final FetchKey key;
-    // Of its topic, where the key has only the id; null until it was found.
+    // The topic name, for keys that have only the topic ID; null until the partition has been
+    // found.
     private volatile @Nullable String name;
-    // Those of the partition as it was found last.
+    // The topic meters from the last successful lookup.
     private volatile @Nullable TopicMeters meters;
-    // How many of the session's fetches its topic has counted.
+    // The number of the session's fetches already counted in the topic meters.
     private int counted;
-    // Read by the fetch on its way, outside of the session's monitor.
+    // Read by the in-flight fetch without holding the session's monitor.
     private volatile FetchPosition position;
     private volatile @Nullable Quiet quiet;
     private long toldHighWatermark = NEVER_TOLD;
@@ -36,7 +37,7 @@ final class SessionPartition {
     private @Nullable Partition watched;
     private @Nullable PartitionListener watcher;
 
-    /// The state of a partition in which a read would bring nothing that the fetcher does not know.
+    /// A partition state in which a read would return nothing new to the fetcher.
     private record Quiet(
             Partition source,
             Leadership leadership,
@@ -44,9 +45,9 @@ final class SessionPartition {
             LogOffsets offsets,
             ReadBound bound) {
 
-        /// Whether that is still its state.
+        /// Whether the partition is still in this state.
         @SuppressWarnings(
-                "ReferenceEquality") // a change makes another object, and equality is dear
+                "ReferenceEquality") // Every change creates a new object, and equals() is expensive.
         boolean holds() {
             return source.leadership() == leadership
                     && source.log() == log
@@ -65,13 +66,13 @@ final class SessionPartition {
         return key;
     }
 
-    /// The name that the partition's topic had when it was found; null when it never was.
+    /// The topic name from the first successful lookup, or null if there was none.
     @Nullable String name() {
         return name;
     }
 
-    /// The partition was found.
-    @SuppressWarnings("ReferenceEquality") // a topic made anew has others
+    /// Records a successful lookup of the partition.
+    @SuppressWarnings("ReferenceEquality") // A recreated topic has new meters.
     void found(Partition partition) {
         if (name == null) {
             name = partition.topicPartition().topic();
@@ -81,18 +82,20 @@ final class SessionPartition {
         }
     }
 
-    /// @param fetches of the session by now
-    /// @return those that its topic has yet to count, and counts now
+    /// Marks all of the session's fetches as counted.
+    ///
+    /// @param fetches the number of fetches in the session so far
+    /// @return the number of fetches that had not been counted yet
     int fetched(int fetches) {
         int more = fetches - counted;
         counted = fetches;
         return more;
     }
 
-    /// Has topics count fetches of their partitions; neighbours of one topic in one addition.
+    /// Adds fetches to the topic meters, with one update for adjacent partitions of the same topic.
     ///
-    /// @param fetches how many more of each partition
-    @SuppressWarnings("ReferenceEquality") // that very one
+    /// @param fetches returns the number of fetches to add for a partition
+    @SuppressWarnings("ReferenceEquality") // Compares identity on purpose.
     static void count(
             Iterable<SessionPartition> partitions, ToIntFunction<SessionPartition> fetches) {
         TopicMeters topic = null;
@@ -123,7 +126,8 @@ final class SessionPartition {
         this.quiet = null;
     }
 
-    /// Whether an incremental answer must carry `data`: it has records, news or an error.
+    /// Whether an incremental response must include `data` because it has records, changes or an
+    /// error.
     boolean isNews(PartitionData data, boolean hasRecords) {
         return hasRecords
                 || data.errorCode() != 0
@@ -133,8 +137,8 @@ final class SessionPartition {
                 || data.divergingEpoch().epoch() >= 0;
     }
 
-    /// Remembers what an answer told the fetcher. After an error the next answer tells everything
-    /// again.
+    /// Records the offsets sent in a response. After an error, the next response includes the
+    /// partition again.
     void told(PartitionData data) {
         if (data.errorCode() != 0) {
             toldHighWatermark = NEVER_TOLD;
@@ -145,14 +149,14 @@ final class SessionPartition {
         }
     }
 
-    /// Whether a read up to `bound` would bring nothing that the fetcher does not know. Costs a few
-    /// reads of memory, where a read of the log costs a hundred times that.
+    /// Whether a read up to `bound` would return nothing new to the fetcher. This costs a few
+    /// memory reads, about a hundredth of a log read.
     boolean isQuiet(ReadBound bound) {
         Quiet state = quiet;
         return state != null && state.bound() == bound && state.holds();
     }
 
-    /// Notes that a read brought nothing, if that is still all there is.
+    /// Marks the partition as quiet after an empty read, unless it has changed since.
     void settle(Partition source, ReadBound bound) {
         Leadership leadership = source.leadership();
         PartitionLog log = source.log();
@@ -164,11 +168,11 @@ final class SessionPartition {
                         && offsets.highWatermark() == toldHighWatermark
                         && offsets.logStartOffset() == toldLogStartOffset
                         && source.checkReplica(wanted.currentLeaderEpoch(), true) == ErrorCode.NONE;
-        // Looked at again: what was found out may be of two moments.
+        // Check again, because the values above were not read atomically.
         quiet = settled && state.holds() ? state : null;
     }
 
-    /// Has it read once more, though nothing has happened to it.
+    /// Forces the partition to be read again even if it is unchanged.
     void stir() {
         quiet = null;
     }
@@ -189,18 +193,18 @@ final class SessionPartition {
         };
     }
 
-    /// Whether somebody hears of what happens to that very partition.
-    @SuppressWarnings("ReferenceEquality") // a partition made anew is another one
+    /// Whether this exact partition instance is being watched.
+    @SuppressWarnings("ReferenceEquality") // A recreated partition is a different instance.
     boolean isWatching(Partition source) {
         return watched == source;
     }
 
-    /// Has `told` hear of what happens to the partition, until [#unwatch].
-    void watch(Partition source, PartitionListener told, ReadBound bound) {
+    /// Notifies the listener of events on the partition until [#unwatch] is called.
+    void watch(Partition source, PartitionListener listener, ReadBound bound) {
         unwatch();
         watched = source;
-        watcher = told;
-        source.watch(told, bound);
+        watcher = listener;
+        source.watch(listener, bound);
     }
 
     void unwatch() {

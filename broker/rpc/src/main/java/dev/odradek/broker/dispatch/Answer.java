@@ -12,8 +12,8 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A response that is not bytes yet. Made on any thread, then used on one, once: either [#encode]
-/// or [#discard].
+/// A response that has not been encoded yet. May be created on any thread, and is then consumed
+/// once, on one thread, by either [#encode] or [#discard].
 public final class Answer {
     private static final int INITIAL_BYTES = 256;
     private static final short NO_HEADER = -1;
@@ -27,7 +27,7 @@ public final class Answer {
 
     private @Nullable List<FramePart> encodedAhead;
 
-    // Known once it is encoded.
+    // Set when the response is encoded.
     private int sizeBytes;
     private int successes;
     private int[] failures = NO_FAILURES;
@@ -51,12 +51,14 @@ public final class Answer {
         this.within = within;
     }
 
-    /// The same, known as one that carries another, whose errors are those that count.
+    /// Returns a copy of this envelope response that wraps `carried`, whose errors are the ones
+    /// counted in metrics.
     Answer around(Answer carried) {
         return new Answer(correlationId, headerVersion, bodyVersion, body, carried);
     }
 
-    /// A frame without a header, as logins without SaslAuthenticate exchange them.
+    /// Returns a response without a header, as used by SASL exchanges that predate
+    /// SaslAuthenticate.
     public static Answer bare(Message body) {
         return new Answer(0, NO_HEADER, body.highestVersion(), body);
     }
@@ -66,7 +68,7 @@ public final class Answer {
         return body;
     }
 
-    /// What was asked for in the end: the answer within, where this one carries another.
+    /// Returns the wrapped response if this is an envelope response, otherwise this response.
     public Answer innermost() {
         return within == null ? this : within;
     }
@@ -76,26 +78,26 @@ public final class Answer {
         return bodyVersion;
     }
 
-    /// Length of the frame, with the records in it; 0 until it is encoded.
+    /// The length of the frame, including its records; 0 until the response is encoded.
     public int sizeBytes() {
         return sizeBytes;
     }
 
-    /// How many error codes in it say that all is well; 0 until it is encoded.
+    /// The number of error codes in the response that are NONE; 0 until the response is encoded.
     public int successes() {
         return successes;
     }
 
-    /// As [MessageWriter#failures()], once it is encoded.
+    /// The error counts from [MessageWriter#failures()]; empty until the response is encoded.
     public int[] failures() {
         return failures;
     }
 
-    /// Writes length, header and body.
+    /// Encodes the length, header and body.
     ///
-    /// @return the frame in order; the caller owns the buffers and the records in it
-    /// @throws RuntimeException when the handler built a body that `bodyVersion` cannot carry:
-    ///   nothing is left to release
+    /// @return the parts of the frame in order; the caller owns their buffers and records
+    /// @throws RuntimeException if the body cannot be represented in `bodyVersion`; nothing is left
+    ///   to release
     public List<FramePart> encode(ByteBufAllocator allocator) {
         return encodedAhead != null
                 ? encodedAhead
@@ -134,8 +136,8 @@ public final class Answer {
         failures = writer.failures();
     }
 
-    /// Writes header and body without their length, as an envelope carries them: for answers
-    /// without records.
+    /// Encodes the header and body without the length prefix, for use in an envelope. Only for
+    /// responses without records.
     public byte[] payload() {
         var writer = new MessageWriter(Unpooled.buffer(INITIAL_BYTES));
         new ResponseHeader().correlationId(correlationId).write(writer, headerVersion);
@@ -144,25 +146,25 @@ public final class Answer {
         return ByteBufUtil.getBytes(writer.buffer());
     }
 
-    /// Gives back what the records in the response hold, instead of sending them.
+    /// Releases the records in the response without sending them.
     public void discard(ByteBufAllocator allocator) {
         release(encode(allocator));
     }
 
-    /// Releases every part of an encoded answer.
+    /// Releases every part of an encoded response.
     public static void release(List<FramePart> parts) {
         for (FramePart part : parts) {
             release(part);
         }
     }
 
-    /// Releases one part of an encoded answer.
+    /// Releases one part of an encoded response.
     public static void release(FramePart part) {
         switch (part) {
             case FramePart.Bytes(ByteBuf bytes) -> bytes.release();
             case FramePart.Records(ReleasableRecords records) -> records.release();
             case FramePart.Records _ -> {
-                // These bytes have another owner.
+                // These records are owned elsewhere.
             }
         }
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Names the APIs that have a handler on the listener, and the features of node and cluster.
+/// Returns the APIs that have a handler on the listener, and the supported and finalized features.
 /// Source: KIP-511 (software names), KIP-584 (features), KIP-1022 (version 4).
 public final class ApiVersionsHandler
         implements RequestHandler<ApiVersionsRequest, ApiVersionsResponse> {
@@ -25,8 +25,8 @@ public final class ApiVersionsHandler
             new EnumMap<>(ListenerRole.class);
     private final Supplier<FeatureView> features;
 
-    /// @param others the handlers of the node, without this one
-    /// @param features asked on each request, on an event loop; must not block
+    /// @param others all other handlers of the node
+    /// @param features called for each request on an event loop; must not block
     public ApiVersionsHandler(
             List<? extends RequestHandler<?, ?>> others, Supplier<FeatureView> features) {
         this.features = features;
@@ -78,7 +78,8 @@ public final class ApiVersionsHandler
                 .finalizedFeatures(finalized(view));
     }
 
-    /// Clients below version 4 refuse a range that begins at 0, so they are not told of it.
+    /// Omits ranges that start at 0 for request versions below 4, because those clients reject
+    /// them.
     private static List<ApiVersionsResponse.SupportedFeatureKey> supported(
             FeatureView view, short apiVersion) {
         var keys = new ArrayList<ApiVersionsResponse.SupportedFeatureKey>();

@@ -2,19 +2,19 @@ package dev.odradek.broker.dispatch;
 
 import io.netty.buffer.ByteBuf;
 
-/// Stands before the dispatcher on a connection whose client has to say who it is. Belongs to the
-/// connection's event loop.
+/// Intercepts frames before the dispatcher on a connection that requires authentication. Confined
+/// to the connection's event loop.
 public interface Authenticator {
-    /// Takes a frame that belongs to a login, and refuses what is sent without one. While its slot
-    /// is open, no other frame comes.
+    /// Consumes a frame that is part of an authentication exchange, and rejects other requests from
+    /// an unauthenticated client. No further frame is delivered until `slot` is completed.
     ///
     /// @param frame as for [RequestDispatcher#dispatch]
-    /// @return false when the frame is an ordinary request, which the dispatcher may have
+    /// @return false if the frame is an ordinary request that should go to the dispatcher
     boolean takes(ByteBuf frame, ResponseSlot slot);
 
-    /// What an authenticator decides about its connection.
+    /// Applies the outcome of authentication to the connection.
     interface Gate {
-        /// Requests may be as long as on any other connection.
+        /// Lifts the request size limit for unauthenticated clients.
         void open();
 
         /// Logs and counts the failure ahead of a delayed [#refuse], so that a client cannot avoid
@@ -23,15 +23,15 @@ public interface Authenticator {
         /// @param detail for the log
         default void reportFailure(String detail) {}
 
-        /// Closes the connection after the answers that are due.
+        /// Closes the connection after the pending responses have been sent.
         ///
         /// @param detail for the log
         void refuse(String detail);
     }
 
-    /// Makes the authenticators of one listener's connections; any thread.
+    /// Creates the authenticators for the connections of one listener. May be called on any thread.
     interface Factory {
-        /// The longest frame of a client that is not known yet.
+        /// The maximum frame size for a client that has not authenticated yet.
         int frameBytesMax();
 
         /// Called on the event loop of a new connection.

@@ -2,7 +2,7 @@ package dev.odradek.broker.dispatch;
 
 import java.util.regex.Pattern;
 
-/// Name and version of a client's library, as it gave them in ApiVersions. Source: KIP-511.
+/// The name and version of a client library, as reported in ApiVersions. Source: KIP-511.
 public record ClientSoftware(String name, String version) {
     private static final Pattern ALLOWED =
             Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");

@@ -1,35 +1,36 @@
 package dev.odradek.broker.dispatch;
 
-/// Why the node closed a connection; each is counted, and logged a few times a minute.
+/// The reason why the node closed a connection. Each close is counted; logging is limited to a few
+/// times a minute per reason.
 public enum CloseReason {
-    /// The length before a request is negative, too short for a header, or above the limit.
+    /// The length prefix of a request is negative, too small for a header, or above the limit.
     FRAME_SIZE,
-    /// Bytes that are no message of the protocol.
+    /// The request could not be parsed.
     MALFORMED,
     /// An API key or version that the listener does not serve.
     UNSUPPORTED_API,
     /// A request took too long to arrive.
     TOO_SLOW,
-    /// The memory for requests is used up, and this connection used its share worst; or there was
-    /// none left to handle a request or to write its answer.
+    /// Request memory is exhausted and this connection made the worst use of its share, or there
+    /// was no memory left to handle a request or encode its response.
     MEMORY,
-    /// Nothing moved for connections.max.idle.ms.
+    /// The connection was idle for `connections.max.idle.ms`.
     IDLE,
-    /// The client or the network ended it.
+    /// The client disconnected or the network failed.
     LOST,
-    /// A limit on connections.
+    /// A connection limit was exceeded.
     CONNECTION_LIMIT,
     /// Authentication failed; every occurrence is logged.
     AUTHENTICATION,
-    /// The client's login has run out, and it did not log in again.
+    /// The SASL session expired and the client did not reauthenticate.
     SESSION_OVER,
-    /// A handler asked for it.
+    /// A request handler closed the connection.
     HANDLER,
-    /// Records could not be read while their answer was being sent, or the broker has fenced itself
-    /// because a directory is stalled.
+    /// Records could not be read while their response was being sent, or the broker fenced itself
+    /// because a log directory is stalled.
     STORAGE,
-    /// A bug of ours that left no answer to give.
+    /// An internal error left no response to send.
     BUG,
-    /// The node stops.
+    /// The node is shutting down.
     SHUTDOWN
 }

@@ -10,9 +10,11 @@ import java.util.Set;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of one client connection. Read from any thread; changed on its event loop.
+/// The state of one client connection. Readable from any thread; modified on the connection's event
+/// loop.
 public final class ConnectionState {
-    /// Stands for the client's software until it names itself by ApiVersions. Source: KIP-511.
+    /// The software name and version of a client that has not reported them in ApiVersions. Source:
+    /// KIP-511.
     public static final String UNKNOWN_SOFTWARE = "unknown";
 
     private final String id;
@@ -30,11 +32,11 @@ public final class ConnectionState {
     private volatile @Nullable SSLSession tls;
     private volatile PrincipalBuilder.@Nullable Built built;
 
-    // On the loop only.
+    // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /// @param id names the connection in logs and fetch sessions; unique while the node runs
-    /// @param listener name of the listener it came in through
+    /// @param id identifies the connection in logs and fetch sessions; unique while the node runs
+    /// @param listener name of the listener that accepted the connection
     /// @param loop the event loop that owns the connection
     public ConnectionState(
             String id,
@@ -60,20 +62,21 @@ public final class ConnectionState {
         this.forwarded = forwarded;
     }
 
-    /// What a request knows of where it came from that another node passed on through this
-    /// connection: the client is the one that node speaks for. It does not hear of the end.
+    /// Returns the state for a request that another node forwarded over this connection, with the
+    /// principal and address of the original client. The returned state is not notified when the
+    /// connection closes.
     public ConnectionState onBehalfOf(Principal client, InetAddress address) {
         var state = new ConnectionState(id, listener, role, address, loop, true);
         state.principal = client;
         return state;
     }
 
-    /// Whether another node speaks for the client.
+    /// Whether another node forwarded the request on behalf of the client.
     public boolean isForwarded() {
         return forwarded;
     }
 
-    /// Names the connection; the form is Kafka's,
+    /// The connection ID, in Kafka's format:
     /// `localHost:localPort-remoteHost:remotePort-loop-number`.
     public String id() {
         return id;
@@ -91,7 +94,7 @@ public final class ConnectionState {
         return clientAddress;
     }
 
-    /// The client's port, as [#id()] has it; 0 where that names none.
+    /// The client's port, parsed from [#id()]; 0 if the ID contains no port.
     public int clientPort() {
         int from = id.lastIndexOf(':') + 1;
         int to = id.indexOf('-', from);
@@ -106,50 +109,51 @@ public final class ConnectionState {
         return principal;
     }
 
-    /// Sets who authenticated.
+    /// Sets the authenticated principal.
     public void principal(Principal authenticated) {
         principal = authenticated;
     }
 
-    /// Sets who has logged in by SASL.
+    /// Sets the principal that authenticated with SASL.
     public void loggedIn(Principal client) {
         loggedIn = true;
         principal = client;
     }
 
-    /// Whether the client has logged in by SASL, at this node.
+    /// Whether the client has authenticated to this node with SASL.
     public boolean hasLoggedIn() {
         return loggedIn;
     }
 
-    /// Whether the client has to say who it is before [#principal()] means anything.
+    /// Whether the client still has to authenticate. [#principal()] is meaningless until it has.
     public boolean awaitsLogin() {
         return awaitsLogin;
     }
 
-    /// Notes whether it has.
+    /// Sets whether the client still has to authenticate.
     public void awaitsLogin(boolean awaited) {
         awaitsLogin = awaited;
     }
 
-    /// The TLS that the client speaks; null where it speaks none.
+    /// The TLS session, or null if the connection does not use TLS.
     public @Nullable SSLSession tls() {
         return tls;
     }
 
-    /// Notes that the client speaks TLS.
+    /// Sets the TLS session.
     public void tls(SSLSession session) {
         tls = session;
     }
 
-    /// Whom a class of the user's has made of the client; null where there is none, and when it has
-    /// not named the one who is here now.
+    /// The result of the custom principal builder, or null if there is no builder or its last
+    /// result is not for the current principal.
     public PrincipalBuilder.@Nullable Built built() {
         PrincipalBuilder.Built last = built;
         return last != null && last.principal().equals(principal) ? last : null;
     }
 
-    /// Notes it, before [#principal(Principal)] says that the client has come in; any thread.
+    /// Stores the result of the custom principal builder. Called on any thread, before
+    /// [#principal(Principal)] completes authentication.
     public void builtAs(PrincipalBuilder.Built named) {
         built = named;
     }
@@ -158,17 +162,18 @@ public final class ConnectionState {
         return software;
     }
 
-    /// Sets what the client called itself.
+    /// Sets the software name and version that the client reported.
     public void software(ClientSoftware named) {
         software = named;
     }
 
-    /// Whether an answer could still reach the client. False once is false for ever.
+    /// Whether a response can still reach the client. Once false, it stays false.
     public boolean isOpen() {
         return open;
     }
 
-    /// Has `listener` run when the connection ends, at once when it has; on its loop.
+    /// Runs `listener` when the connection closes, or immediately if it is already closed. Called
+    /// on the event loop.
     public void whenClosed(Runnable listener) {
         if (open) {
             closeListeners.add(listener);
@@ -177,12 +182,12 @@ public final class ConnectionState {
         }
     }
 
-    /// Takes back [#whenClosed]; on the loop.
+    /// Removes a listener registered with [#whenClosed]. Called on the event loop.
     public void forget(Runnable listener) {
         closeListeners.remove(listener);
     }
 
-    /// Notes that the connection has ended; on its loop.
+    /// Marks the connection as closed and notifies the close listeners. Called on the event loop.
     public void closed() {
         open = false;
         List<Runnable> told = List.copyOf(closeListeners);

@@ -2,15 +2,15 @@ package dev.odradek.broker.dispatch;
 
 import java.util.List;
 
-/// The features of the node and of its cluster, as ApiVersions tells them.
+/// The features of the node and its cluster, as returned by ApiVersions.
 ///
-/// @param supported what this node can do
-/// @param finalized what the cluster has agreed on
-/// @param finalizedEpoch offset of the metadata that `finalized` was read from; -1 when unknown
+/// @param supported the level ranges that this node supports
+/// @param finalized the levels finalized for the cluster
+/// @param finalizedEpoch metadata offset at which `finalized` was read; -1 if unknown
 public record FeatureView(
         List<Supported> supported, List<Finalized> finalized, long finalizedEpoch) {
 
-    /// Nothing supported, nothing known of the cluster.
+    /// No supported features and no known finalized features.
     public static final FeatureView NONE = new FeatureView(List.of(), List.of(), -1);
 
     public FeatureView {
@@ -18,10 +18,9 @@ public record FeatureView(
         finalized = List.copyOf(finalized);
     }
 
-    /// Levels of a feature that the node supports, both ends included.
+    /// The inclusive range of levels of a feature that the node supports.
     public record Supported(String name, short lowest, short highest) {}
 
-    /// The level of a feature that the cluster is at; at 0 it is off, and clients are not told of
-    /// it.
+    /// The finalized level of a feature. Level 0 means disabled and is not reported to clients.
     public record Finalized(String name, short level) {}
 }

@@ -2,8 +2,9 @@ package dev.odradek.broker.dispatch;
 
 import dev.odradek.wire.codec.Uuid;
 
-/// What a fetch request names a partition by: the topic's id from version 13 on, its name before.
+/// Identifies a partition in a fetch request: by topic ID from version 13 on, by topic name in
+/// earlier versions.
 ///
-/// @param topicId [Uuid#ZERO] when the request named the topic
-/// @param topic empty when the request gave the id
+/// @param topicId [Uuid#ZERO] if the request used the topic name
+/// @param topic empty if the request used the topic ID
 public record FetchKey(Uuid topicId, String topic, int partition) {}

@@ -3,12 +3,13 @@ package dev.odradek.broker.dispatch;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// What one fetch may read. Asked by one thread at a time.
+/// Authorizes the partitions of one fetch. Used by one thread at a time.
 ///
-/// Somebody may have to be asked who takes his time. Neither an event loop nor a reader of disks
-/// waits for him: they hear of it by an exception, have him asked, and go on when he has answered.
+/// A custom authorizer may block, and neither event loops nor disk readers may wait for it. In that
+/// case [#refusal] throws [UnknownYetException]; the caller then calls [#ask] and retries from its
+/// callback.
 public interface FetchRights {
-    /// Everything, as long as there is no authorizer.
+    /// Allows everything; used when there is no authorizer.
     FetchRights ALL =
             new FetchRights() {
                 @Override
@@ -27,29 +28,31 @@ public interface FetchRights {
                 }
             };
 
-    /// Why a partition must not be read; NONE if it may. UNKNOWN_TOPIC_ID for an id that was
-    /// unknown when the fetch arrived, even if the topic exists by now: it was not authorized.
+    /// Returns the error that denies reading the partition, or NONE if reading is allowed. Returns
+    /// UNKNOWN_TOPIC_ID for an ID that was unknown when the fetch arrived, even if the topic exists
+    /// by now, because it was never authorized.
     ///
-    /// @throws UnknownYetException when [#ask] has to find that out first
+    /// @throws UnknownYetException if [#ask] must obtain the decision first
     ErrorCode refusal(FetchKey partition, boolean isFollower);
 
-    /// Finds out what [#refusal] did not know last, and with it what it will be asked next.
+    /// Obtains the decision that the last [#refusal] call lacked, along with the decisions needed
+    /// next.
     ///
-    /// @param onAnswer run once, on any thread; never when the node stops
+    /// @param onAnswer run once, on any thread; not run if the node shuts down
     void ask(List<FetchKey> partitions, boolean isFollower, Runnable onAnswer);
 
-    /// Another number than before when rights have changed.
+    /// A counter that changes whenever permissions change.
     long changes();
 
-    /// It takes time to find out.
+    /// Signals that the authorization decision is not available without blocking.
     final class UnknownYetException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        /// It says nothing of where it was thrown, and comes often.
+        /// A shared instance without a stack trace, because it is thrown often.
         public static final UnknownYetException INSTANCE = new UnknownYetException();
 
         private UnknownYetException() {
-            super("not known yet", null, false, false);
+            super("Authorization decision is pending", null, false, false);
         }
     }
 }

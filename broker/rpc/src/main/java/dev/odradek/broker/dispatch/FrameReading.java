@@ -1,20 +1,22 @@
 package dev.odradek.broker.dispatch;
 
-/// What a handler that [RequestHandler#readsFrame()] reports before it replies. Called on the
-/// connection's event loop.
+/// Progress callbacks from a handler that [RequestHandler#readsFrame()], invoked before it
+/// responds. Called on the connection's event loop.
 ///
-/// The next request of the connection starts when the handler has finished with the frame, or has
-/// replied. So appends keep their order, and later requests see them.
+/// The connection's next request starts once the handler has finished with the frame or has
+/// responded. This keeps appends in order and makes them visible to later requests.
 public interface FrameReading {
-    /// For a reply without a connection.
+    /// For a request without a connection.
     FrameReading NONE = new FrameReading() {};
 
-    /// The request waits for a disk: reading from its connection would only take more memory.
+    /// Reports that the request is waiting for a disk, so reading more from its connection would
+    /// only consume memory.
     default void delayed() {}
 
-    /// Work for the request took `nanos` after the handler had returned; counts towards quotas.
+    /// Reports `nanos` of work done for the request after the handler returned. Counts toward
+    /// quotas.
     default void worked(long nanos) {}
 
-    /// The frame is no longer needed, and its memory is released. A reply implies this.
+    /// Releases the frame, which is no longer needed. Sending the response implies this call.
     default void finished() {}
 }

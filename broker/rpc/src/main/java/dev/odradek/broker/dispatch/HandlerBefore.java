@@ -5,13 +5,13 @@ import dev.odradek.wire.codec.Message;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A handler that stands before another one: it is all that the other one is, but for how it
-/// handles a request.
+/// A handler that wraps another handler and delegates everything to it except the handling of
+/// requests.
 ///
 /// @param <Q> the request
 /// @param <R> the response
 public interface HandlerBefore<Q extends Message, R extends Message> extends RequestHandler<Q, R> {
-    /// The one behind.
+    /// The wrapped handler.
     RequestHandler<Q, R> handler();
 
     @Override

@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
 ///
 /// Thread-safe: the queue is guarded by this object's monitor, a leaf.
 public final class LargeResponses implements AutoCloseable {
-    /// A response with more entries would hold an event loop for more than a fraction of a
+    /// A response with more entries would block an event loop for more than a fraction of a
     /// millisecond.
     public static final int ENTRIES_ON_LOOP_MAX = 1_000;
 
@@ -40,7 +40,7 @@ public final class LargeResponses implements AutoCloseable {
     private long submitted;
     private int builds;
 
-    /// @param threads builds at a time, if the heap allows that many
+    /// @param threads the maximum number of concurrent builds; reduced if the heap is too small
     public LargeResponses(Tasks tasks, int threads, Clock clock) {
         long affordable = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_BUILD;
         this.buildsMax = Math.clamp(affordable, 1, threads);
@@ -61,7 +61,8 @@ public final class LargeResponses implements AutoCloseable {
         startNext();
     }
 
-    /// The event loop has taken over a response, or there will be none.
+    /// Ends a build. Called once the event loop has taken over the response, or when there will be
+    /// no response.
     void finished() {
         synchronized (this) {
             builds--;
@@ -81,7 +82,7 @@ public final class LargeResponses implements AutoCloseable {
         workers.tryExecute(next.build());
     }
 
-    /// Drops the requests that still wait. Called after the connections are closed.
+    /// Drops the requests that are still queued. Called after the connections are closed.
     @Override
     public void close() {
         workers.close();

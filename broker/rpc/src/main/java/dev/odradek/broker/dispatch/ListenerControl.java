@@ -1,33 +1,33 @@
 package dev.odradek.broker.dispatch;
 
-/// Opens and closes the bound listeners of a node to connections.
+/// Controls whether the bound listeners of a node accept connections.
 ///
 /// ```
-/// bound      -> clients wait in the backlog
-/// turnAway() -> they are disconnected, and try other nodes
-/// serve()    -> connections are accepted
-/// suspend()  -> connections are closed until the next serve()
+/// bound               -> clients wait in the backlog
+/// rejectConnections() -> clients are disconnected and try other nodes
+/// serve()             -> connections are accepted
+/// suspend()           -> connections are closed until the next serve()
 /// ```
 ///
-/// Threads: any.
+/// May be called on any thread.
 public interface ListenerControl {
-    /// The port that the listener of this name is bound to.
+    /// Returns the port that the named listener is bound to.
     int port(String listener);
 
-    /// Accepts the connections of the listeners with this role.
+    /// Starts accepting connections on the listeners with this role.
     void serve(ListenerRole role);
 
-    /// Accepts the connections of the listener of this name.
+    /// Starts accepting connections on the named listener.
     void serve(String listener);
 
-    /// Closes the connections that wait for [#serve], and new ones until then. Does nothing once
-    /// the listeners are served.
+    /// Closes the connections waiting for [#serve], and closes new ones until it is called. Does
+    /// nothing once the listeners are serving.
     void turnAway(ListenerRole role);
 
     /// Closes the connections of the listeners with this role, and new ones until the next
     /// [#serve].
     void suspend(ListenerRole role);
 
-    /// The number of clients and nodes that are connected.
+    /// The number of open connections from clients and other nodes.
     int connectionCount();
 }

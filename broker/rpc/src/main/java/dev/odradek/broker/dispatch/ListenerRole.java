@@ -1,6 +1,6 @@
 package dev.odradek.broker.dispatch;
 
-/// What a listener is there for. Each role serves the handlers that name it.
+/// The purpose of a listener. A listener serves the handlers that declare its role.
 public enum ListenerRole {
     /// Clients and other brokers.
     BROKER,

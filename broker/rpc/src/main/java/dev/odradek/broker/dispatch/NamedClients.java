@@ -6,10 +6,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Has a class of the user's name the clients of a listener without logins, before their first
-/// request.
+/// Calls the custom principal builder for each client of a listener without SASL, before the
+/// client's first request.
 ///
-/// @param workers call it, since it may block
+/// @param workers run the builder, which may block
 public record NamedClients(
         PrincipalBuilder builder,
         RequestDispatcher dispatcher,
@@ -22,9 +22,10 @@ public record NamedClients(
         return new Naming(connection, gate);
     }
 
-    /// Reads whom another node speaks for.
+    /// Deserializes the principal of a forwarded request.
     ///
-    /// @param onRead told once, on the loop of `connection`; null when nobody can be read
+    /// @param onRead called once, on the event loop of `connection`, with null if the principal
+    ///   cannot be deserialized
     public void read(
             ConnectionState connection,
             byte[] principal,
@@ -70,7 +71,7 @@ public record NamedClients(
                             connection,
                             () -> {
                                 if (!connection.isOpen()) {
-                                    slot.close(CloseReason.LOST, "gone before it was named");
+                                    slot.close(CloseReason.LOST, "disconnected before its principal was built");
                                     return;
                                 }
                                 connection.principal(built.principal());

@@ -4,38 +4,38 @@ import dev.odradek.wire.Principal;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// A class of the user's that names whoever connects to a listener. It may block. Where it fails,
-/// the client does not come in.
+/// A plug-in that builds the principal of each client of a listener. It may block. If it fails, the
+/// client is rejected.
 public interface PrincipalBuilder {
-    /// Whom it found.
+    /// A principal built by the plug-in.
     ///
-    /// @param own the object that it made, for other classes of the user's
-    /// @param forwarded the same as bytes, for other nodes
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    /// @param own the plug-in's own principal object, which is passed to other plug-ins
+    /// @param forwarded the serialized principal, for forwarding to other nodes
+    @SuppressWarnings("ArrayRecordComponent") // Passed along, never compared.
     record Built(Principal principal, Object own, byte[] forwarded) {}
 
-    /// Names a client by its address, and by its certificate where it has shown one.
+    /// Builds the principal from the client's address and, if it presented one, its certificate.
     ///
-    /// @throws RefusedException when the client must not come in
+    /// @throws RefusedException if the client is rejected
     Built build(ConnectionState connection);
 
-    /// Names a client that has logged in.
+    /// Builds the principal of a client that has authenticated with SASL.
     ///
-    /// @param login the mechanism's own object; null where it has none
-    /// @param principal whom the mechanism has found
-    /// @throws RefusedException when the client must not come in
+    /// @param login the mechanism's SASL server, or null if it has none
+    /// @param principal the principal that the mechanism authenticated
+    /// @throws RefusedException if the client is rejected
     Built build(
             ConnectionState connection,
             String mechanism,
             @Nullable SaslServer login,
             Principal principal);
 
-    /// Reads whom another node speaks for.
+    /// Deserializes the principal of a forwarded request.
     ///
-    /// @throws RefusedException when the bytes are no principal
+    /// @throws RefusedException if the bytes are not a valid principal
     Built read(byte[] forwarded);
 
-    /// Nobody is named; the log knows why if that is a fault of the class.
+    /// No principal could be built. If the plug-in was at fault, the cause has been logged.
     final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

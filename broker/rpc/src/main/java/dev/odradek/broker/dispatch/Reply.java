@@ -2,39 +2,40 @@ package dev.odradek.broker.dispatch;
 
 import dev.odradek.wire.codec.Message;
 
-/// Where the answer to one request goes. Exactly one of the methods is called, once, from any
-/// thread; whether the connection still exists does not matter.
+/// Completes one request. Exactly one of the completing methods is called, once, from any thread,
+/// whether or not the connection is still open.
 ///
 /// @param <R> the response
 public interface Reply<R extends Message> {
 
-    /// Answers. The response must not be changed any more; it is encoded later on the connection's
-    /// event loop. Its [dev.odradek.log.ReleasableRecords] and [dev.odradek.log.LogSlice]s are
-    /// released after they are sent, or when they cannot be.
+    /// Sends the response, which must not be modified afterward because it is encoded later on the
+    /// connection's event loop. Its [dev.odradek.log.ReleasableRecords] and
+    /// [dev.odradek.log.LogSlice]s are released once they have been sent or can no longer be sent.
     ///
-    /// @throws dev.odradek.base.check.BrokenInvariantException when the request was answered before
+    /// @throws dev.odradek.base.check.BrokenInvariantException if the request was already completed
     void send(R response);
 
-    /// Answers nothing, as a producer with acks=0 expects.
+    /// Completes the request without a response, as a producer with acks=0 expects.
     ///
-    /// @throws dev.odradek.base.check.BrokenInvariantException when the request was answered before
+    /// @throws dev.odradek.base.check.BrokenInvariantException if the request was already completed
     void none();
 
-    /// Closes the connection instead of answering; answers to earlier requests still leave first.
+    /// Closes the connection instead of responding. Responses to earlier requests are sent first.
     ///
-    /// @param reason what is wrong with the request, in a few words; for the log
-    /// @throws dev.odradek.base.check.BrokenInvariantException when the request was answered before
+    /// @param reason a short description of what is wrong with the request, for the log
+    /// @throws dev.odradek.base.check.BrokenInvariantException if the request was already completed
     void closeConnection(String reason);
 
-    /// For a handler that [RequestHandler#readsFrame()].
+    /// Returns the progress callbacks for a handler that [RequestHandler#readsFrame()].
     default FrameReading frameReading() {
         return FrameReading.NONE;
     }
 
-    /// The request carries another, which is the one to be counted and logged.
+    /// Reports that this request is an envelope, so that the inner request is counted and logged
+    /// instead.
     default void carries(RequestContext inner, Message request) {}
 
-    /// As [#send], for a response that carries the answer to the request within.
+    /// Like [#send], for an envelope response that wraps the response to the inner request.
     default void sendAround(R response, Answer within) {
         send(response);
     }

@@ -4,15 +4,15 @@ import dev.odradek.base.check.Invariant;
 import dev.odradek.wire.codec.Message;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// The reply that a handler is given: turns a response into an [Answer] and sees to it that there
-/// is exactly one.
+/// The [Reply] passed to a handler. Turns the response into an [Answer] and ensures that the
+/// request is completed exactly once.
 final class ReplyOnce<R extends Message> implements Reply<R>, FrameReading {
     private final Route<?, R> route;
     private final RequestContext context;
     private final RequestQuotas.Charge charge;
     private final AtomicBoolean given = new AtomicBoolean();
 
-    /// Replaced by the worker that builds a large response, before it does.
+    /// Replaced by the worker that builds a large response, before the build starts.
     private ResponseSlot slot;
 
     ReplyOnce(
@@ -92,7 +92,7 @@ final class ReplyOnce<R extends Message> implements Reply<R>, FrameReading {
         if (slot instanceof LargeResponseSlot large) {
             charge.worked(large.elapsedNanos());
         }
-        // The controller may have held the client back already.
+        // The controller may have throttled the client already.
         int throttleTimeMs = Math.max(response.throttleTimeMs(), charge.answered(response));
         if (throttleTimeMs > 0) {
             response.throttleTimeMs(throttleTimeMs);
@@ -117,7 +117,7 @@ final class ReplyOnce<R extends Message> implements Reply<R>, FrameReading {
         slot.close(CloseReason.HANDLER, reason);
     }
 
-    /// Takes the right to answer; false when somebody had it before.
+    /// Claims the completion of the request; returns false if it was already claimed.
     boolean tryClaim() {
         return given.compareAndSet(false, true);
     }
@@ -125,7 +125,7 @@ final class ReplyOnce<R extends Message> implements Reply<R>, FrameReading {
     private void claim() {
         Invariant.check(
                 tryClaim(),
-                "%s request %d of %s was answered twice",
+                "%s request %d from %s was completed twice",
                 route.key(),
                 context.correlationId(),
                 context.connection());

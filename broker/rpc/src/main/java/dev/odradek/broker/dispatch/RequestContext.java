@@ -7,14 +7,14 @@ import dev.odradek.wire.codec.Uuid;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/// What a handler knows of a request besides its message.
+/// The header fields and connection of a request, as passed to its handler.
 ///
 /// @param apiVersion version of the request, within the handler's range
 /// @param correlationId chosen by the client
-/// @param clientId the client's name for itself; empty when it gave none. Hostile text: log it
-///   through `LogText.quoted`
-/// @param receivedNanos [dev.odradek.base.time.Clock#nanoTime] when the request was complete
-/// @param connection where it came from
+/// @param clientId the client ID; empty if the client sent none. Untrusted text: log it through
+///   `LogText.quoted`
+/// @param receivedNanos [dev.odradek.base.time.Clock#nanoTime] when the request was fully received
+/// @param connection the connection on which the request arrived
 /// @param authorizedImage the metadata against which the request was authorized; null without an
 ///   authorizer
 public record RequestContext(
@@ -47,13 +47,13 @@ public record RequestContext(
         return authorizedImage == null ? newest : authorizedImage;
     }
 
-    /// Whether a handler may look this topic id up in the newest image. ACLs refer to names, so an
-    /// id that was unknown during authorization was not authorized and must stay unknown.
+    /// Whether a handler may look this topic ID up in the newest image. ACLs refer to names, so an
+    /// ID that was unknown during authorization was not authorized and must stay unknown.
     public boolean mayResolve(Uuid topicId) {
         return authorizedImage == null || authorizedImage.topics().topic(topicId) != null;
     }
 
-    /// Who sent it.
+    /// The principal that sent the request.
     public Principal principal() {
         return connection.principal();
     }
@@ -63,12 +63,12 @@ public record RequestContext(
         return connection.clientAddress();
     }
 
-    /// Name of the listener it came in through.
+    /// The name of the listener that received the request.
     public String listener() {
         return connection.listener();
     }
 
-    /// What that listener is there for.
+    /// The role of the listener that received the request.
     public ListenerRole role() {
         return connection.role();
     }

@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Reads a request's header, finds its handler, and starts it. Called on every event loop; does not
-/// change once it has its handlers.
+/// Parses a request's header, finds its handler, and starts it. Called on all event loops;
+/// effectively immutable once its handlers are installed.
 public final class RequestDispatcher {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(RequestDispatcher.class));
     private static final short UNSUPPORTED_VERSION_BODY = 0;
@@ -27,25 +27,25 @@ public final class RequestDispatcher {
     private volatile Map<ListenerRole, List<@Nullable Route<?, ?>>> routes = Map.of();
     private volatile Map<String, Authenticator.Factory> authenticators = Map.of();
 
-    /// A dispatcher to which [#install] gives its handlers later: ports are bound before there is
-    /// anything to serve.
+    /// Creates a dispatcher whose handlers are supplied later by [#install], because ports are
+    /// bound before there is anything to serve.
     public RequestDispatcher() {}
 
     /// @param handlers at most one for each API key and listener role
-    /// @throws IllegalArgumentException when two handlers claim the same
+    /// @throws IllegalArgumentException if two handlers have the same API key and role
     public RequestDispatcher(List<? extends RequestHandler<?, ?>> handlers) {
         install(handlers);
     }
 
-    /// Gives the dispatcher its handlers, before the first connection is served.
+    /// Installs the handlers. Must be called before the first connection is served.
     ///
     /// @param handlers at most one for each API key and listener role
-    /// @throws IllegalArgumentException when two handlers claim the same
+    /// @throws IllegalArgumentException if two handlers have the same API key and role
     public void install(List<? extends RequestHandler<?, ?>> handlers) {
         install(handlers, RequestQuotas.NONE);
     }
 
-    /// As [#install(List)], and holds clients to their quotas.
+    /// Like [#install(List)], and also enforces client quotas.
     public void install(List<? extends RequestHandler<?, ?>> handlers, RequestQuotas quotas) {
         install(handlers, quotas, null);
     }
@@ -70,27 +70,27 @@ public final class RequestDispatcher {
         routes = placed;
     }
 
-    /// Has clients log in before the first connection is served.
+    /// Installs the authenticators. Must be called before the first connection is served.
     ///
-    /// @param byListener by the name of the listener; clients of others need no login
+    /// @param byListener keyed by listener name; other listeners require no authentication
     public void authenticate(Map<String, Authenticator.Factory> byListener) {
         authenticators = Map.copyOf(byListener);
     }
 
-    /// How clients of a listener log in; null where they need not.
+    /// Returns the authenticator factory of a listener, or null if it requires no authentication.
     public Authenticator.@Nullable Factory authenticators(String listener) {
         return authenticators.get(listener);
     }
 
-    /// Starts the request in `frame`. Nothing is thrown for whatever the bytes are.
+    /// Starts handling the request in `frame`. Never throws because of the frame's content.
     ///
-    /// @param frame its readable bytes are header and body; owned by `slot`
-    /// @param receivedNanos when the frame was complete
+    /// @param frame header and body as its readable bytes; owned by `slot`
+    /// @param receivedNanos when the frame was fully received
     public void dispatch(
             ConnectionState connection, ByteBuf frame, long receivedNanos, ResponseSlot slot) {
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
             slot.close(
-                    CloseReason.FRAME_SIZE, "no header fits " + frame.readableBytes() + " bytes");
+                    CloseReason.FRAME_SIZE, "a request of " + frame.readableBytes() + " bytes is too short for a header");
             return;
         }
         int sizeBytes = frame.readableBytes();
@@ -98,14 +98,14 @@ public final class RequestDispatcher {
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);
         Route<?, ?> route = find(connection.role(), key);
         if (route == null) {
-            slot.close(CloseReason.UNSUPPORTED_API, "API key " + key + " is not served here");
+            slot.close(CloseReason.UNSUPPORTED_API, "API key " + key + " is not supported on this listener");
             return;
         }
         boolean served = route.versions().contains(version);
         if (!served && route.key() != ApiKey.API_VERSIONS) {
             slot.close(
                     CloseReason.UNSUPPORTED_API,
-                    route.key() + " version " + version + " is not among " + route.versions());
+                    route.key() + " version " + version + " is not in the supported range " + route.versions());
             return;
         }
         try {
@@ -137,13 +137,13 @@ public final class RequestDispatcher {
         }
     }
 
-    /// Who answers an API on listeners of a role; null when nobody does.
+    /// Returns the handler of an API on listeners with the given role, or null if there is none.
     public @Nullable RequestHandler<?, ?> handler(ListenerRole role, ApiKey key) {
         Route<?, ?> route = find(role, key.id());
         return route == null ? null : route.handler();
     }
 
-    /// How many requests each API got, in no particular order; for metrics.
+    /// Returns the request count of each API for metrics, in no particular order.
     public List<RequestCount> counts() {
         var counts = new ArrayList<RequestCount>();
         routes.forEach((role, byKey) -> {
@@ -158,10 +158,10 @@ public final class RequestDispatcher {
         return counts;
     }
 
-    /// How many requests of an API came in through listeners of a role. A handler that serves both
-    /// roles counts for both.
+    /// The number of requests for an API received on listeners with a role. A handler that serves
+    /// both roles counts for both.
     ///
-    /// @param failures those whose handler threw
+    /// @param failures the number of requests whose handler threw
     public record RequestCount(ListenerRole role, ApiKey key, long requests, long failures) {}
 
     private @Nullable Route<?, ?> find(ListenerRole role, short key) {
@@ -169,7 +169,7 @@ public final class RequestDispatcher {
         return key >= 0 && key < byKey.size() ? byKey.get(key) : null;
     }
 
-    @SuppressWarnings("NullAway") // the constructor puts a list for each role
+    @SuppressWarnings("NullAway") // The constructor adds a list for each role.
     private List<@Nullable Route<?, ?>> routesOf(ListenerRole role) {
         return routes.getOrDefault(role, List.of());
     }
@@ -182,13 +182,13 @@ public final class RequestDispatcher {
         }
         if (byKey.get(key) != null) {
             throw new IllegalArgumentException(
-                    "two handlers for " + route.key() + " on " + role + " listeners");
+                    "Duplicate handler for " + route.key() + " on " + role + " listeners");
         }
         byKey.set(key, route);
     }
 
-    /// A client asks with the highest version it knows, so it gets an answer that every version can
-    /// read. Source: KIP-511.
+    /// Clients send the highest version they know, so an unsupported version gets a response that
+    /// every version can parse. Source: KIP-511.
     private static Answer unsupportedApiVersions(int correlationId, ServedVersions served) {
         var response = new ApiVersionsResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
         response.apiKeys()

@@ -6,14 +6,14 @@ import dev.odradek.wire.codec.Message;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the requests of one API key. One instance serves all connections and event loops at
-/// once, so it holds no state of a request.
+/// Handles the requests of one API key. A single instance serves all connections and event loops
+/// concurrently, so it holds no per-request state.
 ///
 /// @param <Q> the request
 /// @param <R> the response
 public interface RequestHandler<Q extends Message, R extends Message> {
 
-    /// The API that this handler answers.
+    /// The API that this handler serves.
     Api<Q, R> api();
 
     /// The versions that are served; a request of another version closes its connection, as in
@@ -22,7 +22,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
         return new ServedVersions(api().lowestVersion(), api().highestStableVersion());
     }
 
-    /// The versions that ApiVersions names.
+    /// The versions advertised in ApiVersions.
     default ServedVersions advertisedVersions() {
         return versions();
     }
@@ -32,32 +32,32 @@ public interface RequestHandler<Q extends Message, R extends Message> {
         return Set.of(ListenerRole.BROKER);
     }
 
-    /// Whether a broker may pass a client's request on to a controller that has this handler.
+    /// Whether a broker may forward a client's request to a controller that has this handler.
     /// Source: Kafka's ApiKeys.forwardable.
     default boolean isForwardable() {
         return false;
     }
 
-    /// Whether a request holds views of its frame, which is then kept until the handler reports
-    /// through [FrameReading] that it has finished with it, or replies.
+    /// Whether a request holds views of its frame. If so, the frame is retained until the handler
+    /// responds or reports through [FrameReading] that it has finished with it.
     default boolean readsFrame() {
         return false;
     }
 
-    /// The response to a request whose handling failed by a bug, so that nobody knows how much of
-    /// it was carried out; null to close the connection instead.
+    /// Returns the response to a request whose handler failed with an internal error, leaving its
+    /// effect unknown, or null to close the connection instead.
     default @Nullable R failure(Q request, short version) {
         return api().errorReply(request, version, ErrorCode.UNKNOWN_SERVER_ERROR);
     }
 
-    /// Starts to answer `request`. Called on the connection's event loop, in the order in which the
-    /// requests came in: it must not block, and may answer later, from any thread. Answers leave in
-    /// the order of the requests, and the next request starts while this one still waits.
+    /// Starts handling `request`. Called on the connection's event loop, in arrival order. Must not
+    /// block, and may respond later from any thread. Responses are sent in request order, and the
+    /// next request starts while this one is still pending.
     ///
-    /// The request belongs to the handler.
+    /// The handler owns the request.
     ///
-    /// What the handler throws is a bug: it is logged, and answered with [#failure]. Only a
-    /// [dev.odradek.wire.codec.MalformedMessageException], from bytes inside the request, closes
-    /// the connection instead.
+    /// An exception from the handler is a bug: it is logged and the client receives [#failure].
+    /// Only a [dev.odradek.wire.codec.MalformedMessageException], caused by bytes nested in the
+    /// request, closes the connection instead.
     void handle(RequestContext context, Q request, Reply<R> reply);
 }

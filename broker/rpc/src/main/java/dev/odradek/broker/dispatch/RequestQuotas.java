@@ -3,21 +3,21 @@ package dev.odradek.broker.dispatch;
 import dev.odradek.wire.codec.Message;
 import org.jspecify.annotations.Nullable;
 
-/// Holds clients to their quotas. It sees each request before its handler does, and each response
-/// before it leaves: handlers know nothing of it.
+/// Enforces client quotas. Sees each request before its handler does and each response before it is
+/// sent, so handlers need not know about quotas.
 public interface RequestQuotas {
-    /// Nobody is limited.
+    /// Enforces no quotas.
     RequestQuotas NONE = (_, _, _) -> Charge.NONE;
 
-    /// A request begins; on its connection's event loop.
+    /// Starts accounting for a request. Called on the connection's event loop.
     ///
-    /// @param request may be changed to ask for less
-    /// @param sizeBytes of header and body
+    /// @param request may be modified to request less data
+    /// @param sizeBytes size of the header and body
     Charge begin(RequestContext context, Message request, int sizeBytes);
 
-    /// What one request costs its client.
+    /// The quota usage of one request.
     interface Charge {
-        /// Nothing.
+        /// Charges nothing.
         Charge NONE =
                 new Charge() {
                     @Override
@@ -29,17 +29,17 @@ public interface RequestQuotas {
                     }
                 };
 
-        /// The handler has done its part, and may have left the answer to others.
+        /// Called when the handler has returned, which may be before the response is ready.
         void handled();
 
-        /// More work was done for the request; on its event loop, or on the worker that builds its
-        /// response.
+        /// Records additional work for the request. Called on its event loop, or on the worker that
+        /// builds its response.
         default void worked(long nanos) {}
 
-        /// Counts the request, whose response is there; any thread.
+        /// Records the request once its response is ready. Called on any thread.
         ///
-        /// @param response null where the client expects none
-        /// @return how long the client has to wait, in ms
+        /// @param response null if the client expects no response
+        /// @return the throttle time in ms
         int answered(@Nullable Message response);
     }
 }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A handler with what the dispatcher needs to know of it.
+/// A handler together with the API details and counters that the dispatcher needs.
 final class Route<Q extends Message, R extends Message> {
     private static final Logger log = LoggerFactory.getLogger(Route.class);
 
-    /// Somebody may cause the same bug again and again.
+    /// Logging is sampled because a client can trigger the same bug repeatedly.
     private static final long LOGGED_FAILURES = 10;
 
     private static final long LOGGED_EVERY = 1000;
@@ -79,16 +79,16 @@ final class Route<Q extends Message, R extends Message> {
                 response);
     }
 
-    /// Reads the body and starts the handler.
+    /// Parses the body and starts the handler.
     ///
-    /// @param sizeBytes of the request with its header
-    /// @throws MalformedMessageException when the body is none
+    /// @param sizeBytes size of the request including its header
+    /// @throws MalformedMessageException if the body is malformed
     void start(MessageReader reader, RequestContext context, int sizeBytes, ResponseSlot slot) {
         requests.increment();
         Q request = api.readRequest(reader, context.apiVersion());
         slot.begins(context, request);
         if (!handler.readsFrame()) {
-            // The message holds copies, so that a request that waits long costs little.
+            // The message holds copies, so a long-pending request does not pin its frame.
             slot.releaseFrame();
         }
         RequestQuotas.Charge charge = quotas.begin(context, request, sizeBytes);
@@ -101,8 +101,7 @@ final class Route<Q extends Message, R extends Message> {
                 slot.close(CloseReason.MALFORMED, key() + ": " + e.getMessage());
             }
         } catch (OutOfMemoryError e) {
-            // What the request holds is given back. Nobody knows how far it got, so nothing is
-            // said.
+            // Closing frees the request's memory. Its outcome is unknown, so no response is sent.
             failures.increment();
             if (reply.tryClaim()) {
                 slot.close(CloseReason.MEMORY, key() + ": " + e.getMessage());

@@ -1,6 +1,6 @@
 package dev.odradek.broker.dispatch;
 
-/// The versions of an API that a node serves, or says that it serves; both ends included.
+/// An inclusive range of API versions that a node serves or advertises.
 ///
 /// @param lowest at least 0
 /// @param highest at least `lowest`
@@ -8,7 +8,7 @@ public record ServedVersions(short lowest, short highest) {
 
     public ServedVersions {
         if (lowest < 0 || highest < lowest) {
-            throw new IllegalArgumentException("no range of versions: " + lowest + "-" + highest);
+            throw new IllegalArgumentException("Invalid version range: " + lowest + "-" + highest);
         }
     }
 
@@ -28,7 +28,7 @@ public record ServedVersions(short lowest, short highest) {
 
     private static short exact(int version) {
         if (version != (short) version) {
-            throw new IllegalArgumentException("no version: " + version);
+            throw new IllegalArgumentException("Invalid version: " + version);
         }
         return (short) version;
     }

@@ -6,8 +6,8 @@ import dev.odradek.wire.codec.Message;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/// Answers on a worker what would keep an event loop waiting. Whatever happens there, the client is
-/// answered.
+/// Computes a response on a worker thread when doing so would block an event loop. The request is
+/// completed even if the computation fails.
 public final class WorkerAnswer {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(WorkerAnswer.class));
 
@@ -32,7 +32,8 @@ public final class WorkerAnswer {
         });
     }
 
-    /// Logs a bug in the handling of a request, and sends the handler's response for it.
+    /// Logs an internal error in the handling of a request, and sends the handler's failure
+    /// response.
     public static <Q extends Message, R extends Message> void fail(
             RequestHandler<Q, R> handler,
             RequestContext context,

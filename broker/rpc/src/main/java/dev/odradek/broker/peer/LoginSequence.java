@@ -12,25 +12,26 @@ import dev.odradek.wire.message.SaslHandshakeRequest;
 import dev.odradek.wire.message.SaslHandshakeResponse;
 import java.util.function.Consumer;
 
-/// One login at another node: SaslHandshake, then SaslAuthenticate until both sides have no token
-/// left. Source: KIP-43, KIP-152, KIP-368.
-@OwnedBy("the channel's loop")
+/// One SASL authentication to another node: SaslHandshake, then SaslAuthenticate until neither side
+/// has a token left. Source: KIP-43, KIP-152, KIP-368.
+@OwnedBy("the channel's event loop")
 final class LoginSequence {
-    /// The connection on which the login happens.
+    /// The connection being authenticated.
     interface Line {
-        /// Sends a request ahead of all that wait. When the connection ends, nothing more is told.
+        /// Sends a request ahead of all queued requests. The callback is not invoked if the
+        /// connection closes.
         <Q extends Message, R extends Message> void ask(
                 Api<Q, R> api, Q request, Consumer<R> onAnswer);
 
-        /// Runs a task on the loop, unless the connection has ended; any thread.
+        /// Runs a task on the event loop, unless the connection has closed. Called on any thread.
         void then(Runnable task);
 
-        /// The other side knows this node.
+        /// Called when authentication has succeeded.
         ///
-        /// @param sessionMs for how long; 0 for ever
+        /// @param sessionMs the session lifetime; 0 if the session does not expire
         void onLogin(long sessionMs);
 
-        /// It does not, and will not.
+        /// Called when authentication has failed.
         void onRefused(String reason);
     }
 
@@ -57,9 +58,7 @@ final class LoginSequence {
             advance(new byte[0]);
         } else {
             line.onRefused(
-                    ErrorCode.of(response.errorCode())
-                            + ", its mechanisms are "
-                            + response.mechanisms());
+                    ErrorCode.of(response.errorCode()) + ", the enabled mechanisms are " + response.mechanisms());
         }
     }
 

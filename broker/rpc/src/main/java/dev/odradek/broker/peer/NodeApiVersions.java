@@ -6,9 +6,9 @@ import dev.odradek.wire.message.ApiVersionsResponse;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// The versions that another node knows, as it told when the connection began.
+/// The API versions that another node reported when the connection was established.
 public final class NodeApiVersions {
-    /// In place of a version: there is none that both know.
+    /// Returned when the two nodes have no version in common.
     public static final short NONE = -1;
 
     private record Range(short lowest, short highest) {}
@@ -24,9 +24,9 @@ public final class NodeApiVersions {
         }
     }
 
-    /// The highest version that both know, or [#NONE].
+    /// Returns the highest version that both nodes support, or [#NONE].
     ///
-    /// @param cap highest that this node wants
+    /// @param cap the highest version that this node may use
     public short highest(Api<?, ?> api, short cap) {
         Range range = theirs.get(api.key());
         if (range == null) {

@@ -5,27 +5,28 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.function.Consumer;
 
-/// The way to one other node: a connection that is opened when it is first needed, and anew after
-/// it has ended. Requests leave in the order they were given, and so do the answers come; any
-/// number may be under way.
+/// A channel to one other node. It connects on first use and reconnects after the connection
+/// closes. Requests are sent, and responses delivered, in submission order; any number may be in
+/// flight.
 public interface PeerChannel extends AutoCloseable {
-    /// The owner: whoever sends from here is answered without a hop.
+    /// The event loop that owns the channel. Callers on this loop receive responses without a
+    /// thread hop.
     TaskQueue loop();
 
-    /// Sends a request; from any thread. `onDone` is called exactly once, on [#loop].
+    /// Sends a request from any thread. `onDone` is called exactly once, on [#loop].
     ///
     /// @param request built for the highest version that both sides support, or for the latest
     ///   version, which [RequestDowngrade] converts
-    /// @param timeoutMs how long to wait for the answer, from now; the connection ends with a
-    ///   request that is not answered in time
+    /// @param timeoutMs how long to wait for the response, from now; if an in-flight request times
+    ///   out, the connection is closed
     <Q extends Message, R extends Message> void send(
             Api<Q, R> api, RequestForm<Q> request, int timeoutMs, Consumer<PeerOutcome<R>> onDone);
 
-    /// Ends the connection; what is under way fails. From any thread.
+    /// Closes the connection and fails the pending requests. May be called on any thread.
     @Override
     void close();
 
-    /// Makes a request for a version.
+    /// Builds a request for a given version.
     ///
     /// @param <Q> the request
     @FunctionalInterface

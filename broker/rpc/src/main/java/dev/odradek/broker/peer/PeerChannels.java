@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The channels of this node. They are opened when first used, so that making one costs nothing.
+/// This node's channels to other nodes. A channel connects on first use, so creating one is cheap.
 ///
-/// Thread-safe: the table is behind this object's monitor, a leaf.
+/// Thread-safe: the table is guarded by this object's monitor, a leaf lock.
 public final class PeerChannels implements AutoCloseable {
-    /// What our nodes call themselves in ApiVersions, and so know each other by. Source: KIP-511.
+    /// The software name that Odradek nodes send in ApiVersions, by which they recognize each
+    /// other. Source: KIP-511.
     public static final String SOFTWARE_NAME = "odradek";
 
-    /// Odradek's.
+    /// The Odradek version sent in ApiVersions.
     public static final String SOFTWARE_VERSION = "0.1.0";
 
     private record Key(String purpose, PeerAddress address) {}
@@ -36,12 +37,12 @@ public final class PeerChannels implements AutoCloseable {
     private int nextLoop;
     private boolean closed;
 
-    /// Channels to nodes that do not ask who this one is.
+    /// Creates channels that do not use SASL.
     public PeerChannels(Peers peers, Clock clock, int nodeId) {
         this(peers, clock, nodeId, null);
     }
 
-    /// @param login how each connection begins; null where the other nodes do not ask
+    /// @param login authenticates each connection; null if the other nodes do not require SASL
     public PeerChannels(Peers peers, Clock clock, int nodeId, @Nullable PeerLogin login) {
         this.peers = peers;
         this.clock = clock;
@@ -49,9 +50,10 @@ public final class PeerChannels implements AutoCloseable {
         this.login = login;
     }
 
-    /// The channel that all who have this purpose share; closed with the node, by nobody else.
+    /// Returns the channel shared by all callers with this purpose and address. It is closed with
+    /// the node; callers must not close it.
     ///
-    /// @param purpose names the channel to the other side, with the node's id: `raft` is `raft-1`
+    /// @param purpose forms the client ID together with the node ID: `raft` becomes `raft-1`
     public synchronized PeerChannel channel(String purpose, PeerAddress address) {
         var key = new Key(purpose, address);
         PipelinedChannel known = shared.get(key);
@@ -63,14 +65,14 @@ public final class PeerChannels implements AutoCloseable {
         return known;
     }
 
-    /// A channel of the caller's own; closed by the caller, or with the node.
+    /// Opens a dedicated channel, which is closed by the caller or with the node.
     ///
     /// @param purpose as for [#channel]
     public synchronized PeerChannel open(String purpose, PeerAddress address, VersionCap cap) {
         return open(purpose, address, leastUsedLoop(), cap);
     }
 
-    /// A channel of the caller's own, on a loop of its choice.
+    /// Opens a dedicated channel on the given event loop.
     ///
     /// @param loop one of [Peers#loops]
     public synchronized PeerChannel open(
@@ -81,19 +83,20 @@ public final class PeerChannels implements AutoCloseable {
         return channel;
     }
 
-    /// A loop for work that stays in this node instead of using a channel; the same for each `key`.
+    /// Returns an event loop for work that stays in this node instead of using a channel. A given
+    /// `key` always gets the same loop.
     public TaskQueue loopFor(long key) {
         List<TaskQueue> loops = peers.loops();
         return loops.get(Math.floorMod(key, loops.size()));
     }
 
-    /// What goes through the channels of one purpose.
+    /// Returns the traffic meters of the channels with this purpose.
     public PeerMeters meters(String purpose) {
         return meters.computeIfAbsent(purpose, _ -> PeerMeters.of(clock));
     }
 
-    /// Ends the connections of shared channels to an address. What is asked there fails; what is
-    /// asked from now on opens others.
+    /// Closes the connections of the shared channels to an address. Pending requests fail; later
+    /// requests reconnect.
     public void disconnect(PeerAddress address) {
         var there = new ArrayList<PipelinedChannel>();
         synchronized (this) {
@@ -106,7 +109,7 @@ public final class PeerChannels implements AutoCloseable {
         there.forEach(PipelinedChannel::disconnect);
     }
 
-    /// Ends all connections. What is asked from now on fails at once.
+    /// Closes all connections. Later requests fail immediately.
     @Override
     public void close() {
         List<PeerChannel> all;
@@ -138,7 +141,7 @@ public final class PeerChannels implements AutoCloseable {
         return channel;
     }
 
-    /// The loop with the fewest open channels of callers' own, such as replica fetchers.
+    /// Returns the loop with the fewest open dedicated channels, such as those of replica fetchers.
     private TaskQueue leastUsedLoop() {
         var channels = new HashMap<TaskQueue, Integer>();
         for (PipelinedChannel channel : opened) {

@@ -3,34 +3,34 @@ package dev.odradek.broker.peer;
 import dev.odradek.base.net.PeerAddress;
 import java.util.function.Consumer;
 
-/// How this node says who it is, where other nodes ask. Any thread.
+/// Authenticates this node to other nodes with SASL. May be called on any thread.
 public interface PeerLogin {
-    /// The SASL mechanism, as it is named to the other side.
+    /// The name of the SASL mechanism, as sent in the handshake.
     String mechanism();
 
-    /// Begins a login on a new connection, or again on an old one.
+    /// Starts authenticating a new connection, or reauthenticating an existing one.
     Exchange begin(PeerAddress address);
 
-    /// One login. The tokens of the two sides alternate; this side begins.
+    /// One SASL exchange. The two sides alternate tokens, starting with this side.
     interface Exchange {
-        /// Makes the next token.
+        /// Computes the next step.
         ///
-        /// @param challenge the other side's last token; empty at the beginning
-        /// @param onStep told once, on any thread
+        /// @param challenge the server's last token; empty on the first call
+        /// @param onStep called once, on any thread
         void next(byte[] challenge, Consumer<Step> onStep);
     }
 
-    /// What this side does next.
+    /// The client's next step in the exchange.
     sealed interface Step {
-        /// Sends a token and waits for the answer.
-        @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+        /// Sends a token and waits for the response.
+        @SuppressWarnings("ArrayRecordComponent") // Passed along, never compared.
         record Send(byte[] token) implements Step {}
 
-        /// Nothing: the other side knows who this is, and has proven itself where the mechanism
-        /// asks for that.
+        /// The exchange is complete: this node is authenticated, and so is the server if the
+        /// mechanism is mutual.
         record Done() implements Step {}
 
-        /// Gives up.
+        /// The exchange failed.
         ///
         /// @param reason for the log
         record GiveUp(String reason) implements Step {}

@@ -3,14 +3,12 @@ package dev.odradek.broker.peer;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 
-/// What goes through the channels of one purpose, to whatever nodes.
+/// Traffic meters for all channels with one purpose, across all nodes. Thread-safe.
 ///
-/// Threads: any.
-///
-/// @param opened connections
-/// @param closed those of them that have ended
-/// @param requests frames that were sent, also those that agree on versions and log in
-/// @param answers frames that came
+/// @param opened connections opened
+/// @param closed connections closed
+/// @param requests frames sent, including those for version negotiation and authentication
+/// @param answers frames received
 public record PeerMeters(
         Meter opened,
         Meter closed,

@@ -8,7 +8,7 @@ import dev.odradek.wire.codec.MessageReader;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/// A request, and whoever waits for its answer.
+/// A request together with the callback for its outcome.
 final class PendingRequest<Q extends Message, R extends Message> {
     private final Api<Q, R> api;
     private final PeerChannel.RequestForm<Q> request;
@@ -44,10 +44,10 @@ final class PendingRequest<Q extends Message, R extends Message> {
         return deadlineNanos;
     }
 
-    /// The frame to send.
+    /// Encodes the frame to send.
     ///
-    /// @throws dev.odradek.wire.codec.UnsupportedVersionException when the version cannot carry
-    ///   what the request says
+    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the request cannot be
+    ///   represented in the version
     ByteBuf write(RequestWriter requests, short agreed, NodeApiVersions peer) {
         version = agreed;
         correlationId = requests.nextCorrelationId();
@@ -58,16 +58,16 @@ final class PendingRequest<Q extends Message, R extends Message> {
         return requests.write(api, agreed, correlationId, message);
     }
 
-    /// Reads the answer.
+    /// Parses the response.
     ///
-    /// @return hands it over; to be run while the frame is there
-    /// @throws MalformedMessageException when the frame is none to this request
+    /// @return a task that delivers the response; must be run before the frame is released
+    /// @throws MalformedMessageException if the frame is not a valid response to this request
     Runnable read(ByteBuf frame) {
         var reader = new MessageReader(frame);
         int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
         if (answered != correlationId) {
             throw new MalformedMessageException(
-                    0, "answer to request " + answered + " instead of " + correlationId);
+                    0, "response has correlation ID " + answered + " instead of " + correlationId);
         }
         var outcome = new PeerOutcome.Answered<>(api.readResponse(reader, version), version);
         return () -> onDone.accept(outcome);

@@ -22,29 +22,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A channel over one connection at a time.
+/// A channel that pipelines requests over one connection at a time.
 ///
 /// ```
-///  IDLE --request--> CONNECTING --open, versions agreed--> READY
-///   ^                     | (and logged in, where a login is set)
-///   |                     |                                  |
-///   |                   ended                              ended
-///   \--nobody waits-- BACKING OFF --time is up, somebody waits--> CONNECTING
+///  IDLE --request--> CONNECTING --open, versions negotiated--> READY
+///   ^                     | (and authenticated, with SASL)       |
+///   |                     |                                      |
+///   |                   closed                                 closed
+///   \--queue empty-- BACKING OFF --backoff over, requests queued--> CONNECTING
 /// ```
 ///
-/// A request that is under way when its connection ends has failed: nobody knows whether it was
-/// carried out. One that waits for a connection goes on waiting until its own time is up, unless
-/// the address refuses, which is told at once.
-@OwnedBy("the channel's loop")
+/// A request that is in flight when its connection closes fails, and whether it took effect is
+/// unknown. A request that is waiting for a connection keeps waiting until its own deadline, unless
+/// the connection is refused, which fails it immediately.
+@OwnedBy("the channel's event loop")
 final class PipelinedChannel implements PeerChannel {
     private static final Logger log = LoggerFactory.getLogger(PipelinedChannel.class);
     private static final BugLog bugs = new BugLog(log);
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// Kafka refuses logins that follow each other faster.
+    /// Kafka rejects reauthentication at shorter intervals.
     private static final long LOGIN_MS_MIN = 1_000;
 
-    /// After this share of its session a connection logs in again, as Kafka's clients do.
+    /// The fraction of the session lifetime after which a connection reauthenticates, as in Kafka's
+    /// clients.
     private static final double SESSION_SHARE = 0.85;
 
     private final Peers peers;
@@ -69,9 +70,9 @@ final class PipelinedChannel implements PeerChannel {
     private boolean isRejected;
     private volatile boolean closed;
 
-    /// @param login how each connection begins; null where the other side does not ask
-    /// @param clientId what the channel calls itself in its requests
-    /// @param meters count what goes through the channel, and maybe others
+    /// @param login authenticates each connection; null if the other node does not require SASL
+    /// @param clientId the client ID in the channel's requests
+    /// @param meters count the channel's traffic; may be shared with other channels
     PipelinedChannel(
             Peers peers,
             Clock clock,
@@ -113,20 +114,21 @@ final class PipelinedChannel implements PeerChannel {
         });
     }
 
-    /// Fails all that was asked so far; any thread.
+    /// Closes the connection and fails all pending requests. May be called on any thread.
     void disconnect() {
         onLoop(() -> {
-            end("the connection is given up");
-            failAll(waiting, false, "the connection is given up");
+            end("the connection was closed by this node");
+            failAll(waiting, false, "the connection was closed by this node");
         });
     }
 
-    /// Any thread.
+    /// May be called on any thread.
     boolean isClosed() {
         return closed;
     }
 
-    /// Runs `task` on the loop; at once when this is the loop, or when there is none any more.
+    /// Runs `task` on the event loop, or immediately if called on the loop or if the loop has shut
+    /// down.
     private void onLoop(Runnable task) {
         if (loop.isOwner()) {
             task.run();
@@ -137,7 +139,8 @@ final class PipelinedChannel implements PeerChannel {
         }
     }
 
-    /// Tells an outcome that is known while something else is being done: as a task of its own.
+    /// Delivers an outcome in a separate task, so that the callback cannot reenter the operation in
+    /// progress.
     private void later(Runnable outcome) {
         if (!loop.tryExecute(outcome)) {
             outcome.run();
@@ -166,7 +169,7 @@ final class PipelinedChannel implements PeerChannel {
     private void transmit(PendingRequest<?, ?> pending, Link open, NodeApiVersions agreed) {
         short version = agreed.highest(pending.api(), cap.highest(pending.api()));
         if (version == NodeApiVersions.NONE) {
-            failUnsupported(pending, "that node supports no usable version of it");
+            failUnsupported(pending, "the node supports no usable version of this API");
             return;
         }
         ByteBuf frame;
@@ -192,7 +195,7 @@ final class PipelinedChannel implements PeerChannel {
         later(pending::unsupported);
     }
 
-    /// Connects now, or when it is time to.
+    /// Connects now, or once the reconnect backoff has elapsed.
     private void connect() {
         if (link != null || reconnect != null) {
             return;
@@ -215,27 +218,27 @@ final class PipelinedChannel implements PeerChannel {
                         });
     }
 
-    /// The connection is there, and so are its versions.
+    /// Marks the connection as ready and sends the queued requests.
     private void onAgreed(Link open, NodeApiVersions agreed) {
         versions = agreed;
         isRejected = false;
         if (isUnreachable) {
             isUnreachable = false;
-            log.info("Node at {} is reached again", address);
+            log.info("Connection to node at {} was reestablished", address);
         }
         for (var next = waiting.poll(); next != null; next = waiting.poll()) {
             transmit(next, open, agreed);
         }
     }
 
-    /// The connection ended by itself.
+    /// Handles a connection that failed or was closed by the other node.
     private void onEnded(PeerEvents.Ending ending) {
         boolean refused = ending == PeerEvents.Ending.REFUSED;
         String reason =
                 switch (ending) {
-                    case REFUSED -> "nobody listens at " + address;
-                    case UNREACHABLE -> address + " cannot be reached";
-                    case RESET -> "the connection to " + address + " ended";
+                    case REFUSED -> "connection refused by " + address;
+                    case UNREACHABLE -> address + " is unreachable";
+                    case RESET -> "the connection to " + address + " was closed";
                 };
         end(reason);
         if (refused) {
@@ -244,7 +247,7 @@ final class PipelinedChannel implements PeerChannel {
         goOn(reason);
     }
 
-    /// Ends the connection, since the other side does not do its part.
+    /// Closes the connection because the other node timed out or violated the protocol.
     private void breakOff(String reason) {
         end(reason);
         goOn(reason);
@@ -265,7 +268,7 @@ final class PipelinedChannel implements PeerChannel {
     private void goOn(String reason) {
         if (reconnects.isFailing() && !isUnreachable) {
             isUnreachable = true;
-            log.info("No way to ask another node: {}", reason);
+            log.info("Connection to node at {} could not be established: {}", address, reason);
         }
         if (!waiting.isEmpty()) {
             connect();
@@ -280,8 +283,8 @@ final class PipelinedChannel implements PeerChannel {
         }
     }
 
-    /// Sees to it that [#onTime] runs at `deadlineNanos` at the latest. What was answered before
-    /// costs nothing: there is one timer, which looks at all that is left.
+    /// Ensures that [#onTime] runs no later than `deadlineNanos`. A single timer checks all pending
+    /// requests, so completed requests need no cancellation.
     private void watchUntil(long deadlineNanos) {
         if (watch != null) {
             if (watchNanos - deadlineNanos <= 0) {
@@ -298,25 +301,24 @@ final class PipelinedChannel implements PeerChannel {
         watch = null;
         long now = clock.nanoTime();
         if (link != null && versions == null && link.setupUntilNanos - now <= 0) {
-            breakOff(address + " did not answer in time");
+            breakOff("connection setup with " + address + " timed out");
         }
         for (PendingRequest<?, ?> pending : underWay) {
             if (pending.deadlineNanos() - now <= 0) {
                 if (link != null && versions != null) {
-                    // The request may have spent most of its time waiting for this connection.
-                    // Another back-off would do the same to the next request.
+                    // The request may have spent most of its timeout waiting for this connection.
+                    // Another backoff would do the same to the next request.
                     link.needsBackoff = false;
                 }
                 breakOff(
-                        "%s did not answer %s within %d ms"
-                                .formatted(address, pending.api(), pending.timeoutMs()));
+                        "%s request to %s timed out after %d ms".formatted(pending.api(), address, pending.timeoutMs()));
                 break;
             }
         }
         waiting.removeIf(pending -> {
             boolean late = pending.deadlineNanos() - now <= 0;
             if (late) {
-                later(() -> pending.fail(false, "no connection to " + address + " in time"));
+                later(() -> pending.fail(false, "timed out waiting for a connection to " + address));
             }
             return late;
         });
@@ -327,7 +329,7 @@ final class PipelinedChannel implements PeerChannel {
         }
     }
 
-    /// One connection, from the first try to its end.
+    /// One connection, from the connect attempt until it closes.
     private final class Link implements PeerEvents, LoginSequence.Line {
         private final VersionNegotiation negotiation = new VersionNegotiation(requests);
         private long setupUntilNanos = clock.nanoTime() + reconnects.setupMs() * NANOS_PER_MS;
@@ -365,7 +367,7 @@ final class PipelinedChannel implements PeerChannel {
 
         @Override
         public void onOpen() {
-            // The question about versions is on its way already.
+            // The ApiVersions request has already been queued.
             isOpen = true;
             meters.opened().mark(1);
         }
@@ -384,7 +386,7 @@ final class PipelinedChannel implements PeerChannel {
             }
             PendingRequest<?, ?> first = underWay.poll();
             if (first == null) {
-                breakOff(address + " sent an answer to nothing");
+                breakOff(address + " sent a response with no request in flight");
                 return;
             }
             Runnable answer;
@@ -392,11 +394,11 @@ final class PipelinedChannel implements PeerChannel {
                 answer = first.read(frame);
             } catch (MalformedMessageException e) {
                 underWay.addFirst(first);
-                breakOff("%s answered %s with %s".formatted(address, first.api(), e.getMessage()));
+                breakOff("%s sent a malformed %s response: %s".formatted(address, first.api(), e.getMessage()));
                 return;
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 underWay.addFirst(first);
-                breakOff("the answer of %s to %s was not read".formatted(address, first.api()));
+                breakOff("failed to parse the %s response from %s".formatted(first.api(), address));
                 throw bug;
             }
             if (versions != null) {
@@ -418,7 +420,7 @@ final class PipelinedChannel implements PeerChannel {
             try {
                 theirs = negotiation.onAnswer(frame);
             } catch (MalformedMessageException e) {
-                breakOff("%s answered ApiVersions with %s".formatted(address, e.getMessage()));
+                breakOff("%s sent an invalid ApiVersions response: %s".formatted(address, e.getMessage()));
                 return;
             }
             agreed = theirs;
@@ -431,13 +433,13 @@ final class PipelinedChannel implements PeerChannel {
             }
         }
 
-        /// Whether the next request should be a login: the other side ends connections whose
-        /// session is over.
+        /// Whether to reauthenticate before the next request. The other node closes connections
+        /// whose session has expired.
         boolean isSessionEnding() {
             return hasSessionEnd && loginAgainNanos - clock.nanoTime() <= 0;
         }
 
-        /// Lets all other requests wait for a login.
+        /// Starts authentication, and queues all other requests until it completes.
         void logIn() {
             if (login != null) {
                 versions = null;
@@ -447,7 +449,8 @@ final class PipelinedChannel implements PeerChannel {
             }
         }
 
-        /// When all that is under way must have been answered: the login's answer comes behind it.
+        /// Returns the latest deadline of the in-flight requests, whose responses precede the
+        /// authentication responses.
         private long lastAnswerNanos() {
             long last = clock.nanoTime();
             for (PendingRequest<?, ?> pending : underWay) {
@@ -468,9 +471,9 @@ final class PipelinedChannel implements PeerChannel {
                             case PeerOutcome.Answered<R> answered ->
                                     onAnswer.accept(answered.response());
                             case PeerOutcome.Unsupported<R> _ ->
-                                    then(() -> onRefused("it does not know " + api));
+                                    then(() -> onRefused("the node does not support " + api));
                             case PeerOutcome.Failed<R> _ -> {
-                                // The connection has ended.
+                                // The connection was closed.
                             }
                         }
                     };
@@ -504,11 +507,11 @@ final class PipelinedChannel implements PeerChannel {
 
         @Override
         public void onRefused(String reason) {
-            String refusal = "%s refuses the login of this node: %s".formatted(address, reason);
+            String refusal = "Authentication to %s failed: %s".formatted(address, reason);
             if (!isRejected) {
                 isRejected = true;
                 isUnreachable = true;
-                log.warn("No way to ask another node: {}", refusal);
+                log.warn("{}. Retrying with backoff", refusal);
             }
             breakOff(refusal);
         }

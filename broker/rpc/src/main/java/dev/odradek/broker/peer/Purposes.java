@@ -1,41 +1,42 @@
 package dev.odradek.broker.peer;
 
-/// For what Kafka's nodes, too, have connections of their own to each other: names for
-/// [PeerChannels#channel].
+/// The channel names for [PeerChannels#channel]. As in Kafka, each kind of inter-node traffic has
+/// its own connection.
 public final class Purposes {
-    /// The metadata quorum.
+    /// Metadata quorum traffic.
     public static final String RAFT = "raft";
 
-    /// A broker registers, and says that it lives.
+    /// Broker registration and heartbeats.
     public static final String HEARTBEAT = "heartbeat";
 
-    /// Leaders change in-sync replicas.
+    /// ISR changes by partition leaders.
     public static final String ALTER_PARTITION = "alter-partition";
 
-    /// All else that the active controller is asked.
+    /// All other requests to the active controller.
     public static final String FORWARDING = "forwarding";
 
-    /// Coordinators end transactions.
+    /// Transaction markers from coordinators to partition leaders.
     public static final String TRANSACTION_MARKERS = "transaction-markers";
 
-    /// Leaders ask coordinators about transactions.
+    /// Requests from partition leaders to transaction coordinators.
     public static final String TRANSACTIONS = "transactions";
 
-    /// Brokers ask share coordinators.
+    /// Requests from brokers to share coordinators.
     public static final String SHARE_STATE = "share-state";
 
-    /// Group coordinators ask leaders where partitions end.
+    /// End offset lookups from group coordinators to partition leaders.
     public static final String END_OFFSETS = "end-offsets";
 
-    /// The console asks other brokers for what they alone know.
+    /// Console queries for state that only another broker has.
     public static final String CONSOLE = "console";
 
-    /// The console reads records that other brokers lead.
+    /// Console fetches from partitions that other brokers lead.
     public static final String CONSOLE_FETCH = "console-fetch";
 
     private Purposes() {}
 
-    /// Whether channels of this purpose lead to controllers, and so belong on the control loop.
+    /// Whether channels with this name connect to controllers, and therefore belong on the control
+    /// loop.
     static boolean isControl(String purpose) {
         return switch (purpose) {
             case RAFT, HEARTBEAT, ALTER_PARTITION, FORWARDING -> true;

@@ -2,8 +2,8 @@ package dev.odradek.broker.peer;
 
 import dev.odradek.base.retry.ExponentialBackoff;
 
-/// The time of the next connection attempt, and its time-out. The back-off counts from the failure,
-/// not from the next request, so callers whose time-outs are shorter than the delay still get their
+/// The time and timeout of the next connection attempt. The backoff counts from the failure, not
+/// from the next request, so callers whose timeouts are shorter than the delay still get their
 /// attempts.
 ///
 /// Source: Kafka's `reconnect.backoff.ms` and `reconnect.backoff.max.ms` and their defaults.
@@ -11,7 +11,7 @@ final class ReconnectSchedule {
     private static final long BACKOFF_MS = 50;
     private static final long BACKOFF_MS_MAX = 1000;
 
-    // The time-out grows too, so that a slow node gets more time.
+    // The setup timeout grows too, so that a slow node gets more time.
     private static final long SETUP_MS = 2000;
     private static final long SETUP_MS_MAX = 10_000;
 
@@ -37,7 +37,7 @@ final class ReconnectSchedule {
         return isFailing() ? Math.max(0, nextAttemptMs - nowMs) : 0;
     }
 
-    /// Time that the next attempt may take until requests can be sent.
+    /// The time that the next attempt may take to become ready for requests.
     long setupMs() {
         return ExponentialBackoff.delayMs(SETUP_MS, backoff.failures(), SETUP_MS_MAX);
     }

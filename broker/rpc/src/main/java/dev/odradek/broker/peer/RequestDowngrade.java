@@ -28,7 +28,7 @@ final class RequestDowngrade {
 
     private RequestDowngrade() {}
 
-    /// The request in a form that `version` can encode, if there is one with the same effect.
+    /// Returns an equivalent request that `version` can encode, if one exists.
     static Message to(short version, Message request) {
         return switch (request) {
             case BrokerHeartbeatRequest r when version < HEARTBEAT_CORDONED_DIRS_SINCE ->
@@ -47,7 +47,7 @@ final class RequestDowngrade {
         return version < HEARTBEAT_OFFLINE_DIRS_SINCE ? older.offlineLogDirs(List.of()) : older;
     }
 
-    /// Before Kafka 3.5 the ISR is a list of broker ids without epochs (KIP-903).
+    /// Before Kafka 3.5 the ISR is a list of broker IDs without epochs (KIP-903).
     private static Message alterPartition(AlterPartitionRequest request) {
         var older = copy(Apis.ALTER_PARTITION, request);
         for (var topic : older.topics()) {
@@ -62,7 +62,7 @@ final class RequestDowngrade {
         return older;
     }
 
-    /// Before Kafka 3.5 the replica id is a top-level field (KIP-903).
+    /// Before Kafka 3.5 the replica ID is a top-level field (KIP-903).
     private static Message fetch(FetchRequest request) {
         int replicaId = request.replicaState().replicaId();
         if (replicaId < 0) {
@@ -74,8 +74,8 @@ final class RequestDowngrade {
     }
 
     /// Before Kafka 4.2 the leader responds only when the new voter set is committed, which may
-    /// take a fetch of the sender. A shorter time-out lets the sender resume fetching before the
-    /// leader resigns; the change stays in the log.
+    /// require a fetch from the sender. A shorter timeout lets the sender resume fetching before
+    /// the leader resigns; the change stays in the log.
     private static Message addVoter(AddRaftVoterRequest request) {
         return copy(Apis.ADD_RAFT_VOTER, request)
                 .ackWhenCommitted(true)

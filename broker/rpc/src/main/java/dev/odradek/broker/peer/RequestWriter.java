@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 
-/// Writes the requests of one channel.
+/// Encodes the requests of one channel.
 final class RequestWriter {
     private static final int INITIAL_BYTES = 256;
 
@@ -20,15 +20,15 @@ final class RequestWriter {
         this.clientId = clientId;
     }
 
-    /// Unlike those before it, for a long while.
+    /// Returns a correlation ID that is unique until the counter wraps around.
     int nextCorrelationId() {
         return correlationId++;
     }
 
-    /// Header and body, without their length.
+    /// Encodes the header and body without a length prefix.
     ///
-    /// @throws dev.odradek.wire.codec.UnsupportedVersionException when the version cannot carry
-    ///   what the request says
+    /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the request cannot be
+    ///   represented in the version
     ByteBuf write(Api<?, ?> api, short version, int id, Message request) {
         var writer = new MessageWriter(Unpooled.buffer(INITIAL_BYTES));
         new RequestHeader()

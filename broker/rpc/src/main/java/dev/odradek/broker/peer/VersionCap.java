@@ -2,13 +2,13 @@ package dev.odradek.broker.peer;
 
 import dev.odradek.wire.Api;
 
-/// The highest version in which this node asks something, whatever the other side knows: some
-/// versions may be used only once all nodes know them.
+/// The highest version of each API that this node sends, regardless of what the peer supports. Some
+/// versions may be used only once all nodes support them.
 @FunctionalInterface
 public interface VersionCap {
-    /// Every version that is final.
+    /// Allows every stable version.
     VersionCap STABLE = Api::highestStableVersion;
 
-    /// Asked for each request, on the channel's loop.
+    /// Called for each request, on the channel's event loop.
     short highest(Api<?, ?> api);
 }

@@ -12,9 +12,9 @@ import dev.odradek.wire.message.Apis;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// The first request of a connection: each side learns which versions the other knows. Who does not
-/// know our version of the question says so in version 0, and is asked again. Source: KIP-35,
-/// KIP-511.
+/// The ApiVersions exchange at the start of a connection. A peer that does not support the version
+/// of our request responds with an error in version 0, and the request is repeated with a lower
+/// version. Source: KIP-35, KIP-511.
 final class VersionNegotiation {
     private static final Api<ApiVersionsRequest, ApiVersionsResponse> API = Apis.API_VERSIONS;
 
@@ -26,7 +26,7 @@ final class VersionNegotiation {
         this.requests = requests;
     }
 
-    /// The question, to be sent at the beginning and each time that an answer has settled nothing.
+    /// Encodes the ApiVersions request, to be sent initially and whenever [#onAnswer] returns null.
     ByteBuf question() {
         var request =
                 new ApiVersionsRequest()
@@ -36,14 +36,14 @@ final class VersionNegotiation {
         return requests.write(API, version, correlationId, request);
     }
 
-    /// @return null when the question has to be asked again
-    /// @throws MalformedMessageException when the frame is no answer, or a refusal
+    /// @return the peer's versions, or null if the request must be repeated with a lower version
+    /// @throws MalformedMessageException if the frame is not a valid response, or carries an error
     @Nullable NodeApiVersions onAnswer(ByteBuf frame) {
         var reader = new MessageReader(frame);
         int answered = ResponseFrames.readHeader(reader, API, version).correlationId();
         if (answered != correlationId) {
             throw new MalformedMessageException(
-                    0, "answer to request " + answered + " instead of " + correlationId);
+                    0, "response has correlation ID " + answered + " instead of " + correlationId);
         }
         short code = reader.remaining() < Short.BYTES ? 0 : frame.getShort(frame.readerIndex());
         if (code == ErrorCode.UNSUPPORTED_VERSION.code() && version > 0) {
@@ -53,12 +53,12 @@ final class VersionNegotiation {
         ApiVersionsResponse response = API.readResponse(reader, version);
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw new MalformedMessageException(
-                    0, "versions are refused: " + ErrorCode.of(response.errorCode()));
+                    0, "ApiVersions failed with " + ErrorCode.of(response.errorCode()));
         }
         return new NodeApiVersions(response);
     }
 
-    /// The highest version below ours that a refusal names, else 0.
+    /// Returns the highest version below the current one that the error response offers, or 0.
     private short offered(ApiVersionsResponse refusal) {
         for (ApiVersionsResponse.ApiVersion api : refusal.apiKeys()) {
             if (api.apiKey() == ApiKey.API_VERSIONS.id()) {

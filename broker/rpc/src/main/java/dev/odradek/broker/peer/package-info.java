@@ -1,7 +1,7 @@
-/// Requests to other nodes: versions agreed on, several under way on one connection, answers or
-/// failures for each.
+/// Sends requests to other nodes: negotiates versions, pipelines requests on one connection, and
+/// reports a response or failure for each.
 ///
-/// Threads: a channel is owned by one of the loops of [dev.odradek.base.net.Peers].
+/// Threads: a channel is owned by one of the event loops of [dev.odradek.base.net.Peers].
 @NullMarked
 package dev.odradek.broker.peer;
 

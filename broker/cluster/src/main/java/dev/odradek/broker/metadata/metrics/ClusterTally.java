@@ -9,15 +9,15 @@ import java.util.Collection;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Counts what the cluster has. Partitions are counted once for each version of the topics that
-/// somebody asks about.
+/// Counts the cluster's brokers, topics and partitions. Partitions are counted on demand, at most
+/// once per topics image.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class ClusterTally {
     private final Supplier<ClusterImage> cluster;
     private volatile Partitions partitions = new Partitions(TopicsImage.EMPTY, 0, 0, 0);
 
-    /// @param topics those that were counted
+    /// @param topics the image that was counted
     private record Partitions(TopicsImage topics, int all, int leaderless, int notPreferred) {}
 
     ClusterTally(Supplier<ClusterImage> cluster) {
@@ -40,12 +40,13 @@ final class ClusterTally {
         return counted().leaderless();
     }
 
-    /// Those that another than the preferred replica leads, or none.
+    /// The number of partitions whose leader is not the preferred replica, including those without
+    /// a leader.
     int partitionsNotLedAsPreferred() {
         return counted().notPreferred();
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same image, not an equal one
+    @SuppressWarnings("ReferenceEquality") // Compares image identity on purpose.
     private Partitions counted() {
         TopicsImage topics = cluster.get().topics();
         Partitions known = partitions;

@@ -13,23 +13,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/// What a controller tells: of the cluster, and of itself.
+/// Registers the controller's metrics, which describe both the cluster and the controller itself.
 public final class ControllerMetrics {
     private static final String CONTROLLER = "kafka.controller:type=KafkaController,name=";
     private static final String QUEUE = "kafka.controller:type=ControllerEventManager,name=";
     private static final String BROKER = ",broker=*";
 
-    // Kafka's numbers for where a broker stands.
+    // The values of Kafka's BrokerRegistrationState metric.
     private static final int FENCED = 10;
     private static final int CONTROLLED_SHUTDOWN = 20;
     private static final int ACTIVE = 30;
 
     private ControllerMetrics() {}
 
-    /// @param ignoresVoters whether the settings name voters, but the metadata log has its own
-    /// @param failures how often a part of the node failed to apply the metadata
-    /// @param highWatermark end of what is committed in the metadata log
-    /// @param queue how busy the controller is
+    /// @param ignoresVoters whether the static voter config is ignored because the metadata log
+    ///   defines the voters
+    /// @param failures the number of times a part of the node failed to apply metadata
+    /// @param highWatermark the high watermark of the metadata log
+    /// @param queue the load of the controller's event queue
     public static void add(
             Metrics metrics,
             Controller controller,
@@ -60,7 +61,7 @@ public final class ControllerMetrics {
         metrics.gauge(CONTROLLER + "LastAppliedRecordOffset", () -> applied(controller).offset());
         metrics.gauge(
                 CONTROLLER + "LastAppliedRecordTimestamp", () -> applied(controller).timestampMs());
-        // The active controller has applied what it is about to commit.
+        // The active controller applies records before they are committed, so it has no lag.
         metrics.gauge(
                 CONTROLLER + "LastAppliedRecordLagMs",
                 () ->

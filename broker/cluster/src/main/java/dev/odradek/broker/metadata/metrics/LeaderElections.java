@@ -10,8 +10,9 @@ import dev.odradek.metadata.LeaderRecoveryState;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicChange;
 
-/// Counts the elections that an operator has to know of: those that may have lost records, and
-/// those of a replica that was not in sync but had all that was committed (KIP-966).
+/// Counts the elections that operators need to know about: unclean elections, which may have lost
+/// records, and elections from the ELR, whose replicas are outside the ISR but have all committed
+/// records (KIP-966).
 public final class LeaderElections implements MetadataPublisher.Subscriber {
     private final Meter unclean;
     private final Meter eligible;

@@ -16,8 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// What a node tells of itself as a whole: its version, the features it knows, the metadata it has
-/// applied, the disk's work.
+/// Registers node-wide metrics: version, supported features, applied metadata and disk I/O.
 public final class NodeMetrics {
     private static final String LOADER = "kafka.server:type=MetadataLoader,name=";
 
@@ -25,7 +24,7 @@ public final class NodeMetrics {
     private final Supplier<ClusterImage> cluster;
     private final Clock clock;
 
-    /// @param cluster what this node has applied
+    /// @param cluster the image that this node has applied
     public NodeMetrics(Metrics metrics, Supplier<ClusterImage> cluster, Clock clock) {
         this.metrics = metrics;
         this.cluster = cluster;
@@ -69,8 +68,8 @@ public final class NodeMetrics {
         return new Metric.Group(values);
     }
 
-    /// @param supported the features that this node knows
-    /// @param kraftVersion the finalized one, which the quorum keeps
+    /// @param supported the features that this node supports
+    /// @param kraftVersion the finalized `kraft.version`, which the quorum tracks
     public void addFeatures(Map<String, VersionRange> supported, IntSupplier kraftVersion) {
         supported.forEach((feature, range) -> {
             Map<String, Supplier<?>> values = new LinkedHashMap<>();
@@ -104,10 +103,11 @@ public final class NodeMetrics {
         return name.toString();
     }
 
-    /// @param controllerId the active controller, -1 while none is known
-    /// @param ignoresVoters whether the settings name voters, but the metadata log has its own
-    /// @param follower measures what comes from the log
-    /// @param queue how busy the one is on which the node applies it
+    /// @param controllerId the ID of the active controller, or -1 if unknown
+    /// @param ignoresVoters whether the static voter config is ignored because the metadata log
+    ///   defines the voters
+    /// @param follower measures the batches read from the metadata log
+    /// @param queue the load of the queue that applies metadata
     public void addMetadata(
             IntSupplier controllerId,
             BooleanSupplier ignoresVoters,
@@ -130,7 +130,7 @@ public final class NodeMetrics {
                 "last-applied-record-lag-ms",
                 () -> clock.wallMs() - cluster.get().provenance().timestampMs());
         values.put("metadata-apply-error-count", publisher::failures);
-        // A record that cannot be read ends the node.
+        // Always 0, because an unreadable record stops the node.
         values.put("metadata-load-error-count", () -> 0);
         values.put("ignored-static-voters", () -> ignoresVoters.getAsBoolean() ? 1 : 0);
         metrics.add("kafka.server:type=broker-metadata-metrics", new Metric.Group(values));

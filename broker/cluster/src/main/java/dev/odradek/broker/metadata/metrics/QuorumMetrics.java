@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// What this node's replica of the metadata log tells.
+/// Registers the metrics of this node's replica of the metadata log.
 public final class QuorumMetrics {
     private static final int UNKNOWN = -1;
     private static final QuorumStatus NONE =
@@ -50,7 +50,7 @@ public final class QuorumMetrics {
         put(values, status, "number-of-voters", QuorumStatus::voters);
         put(values, status, "number-of-observers", QuorumStatus::observers);
         put(values, status, "uncommitted-voter-change", each -> each.isChangingVoters() ? 1 : 0);
-        // The addresses of all voters are in the settings or in the log.
+        // Always 0, because every voter's address is in the config or in the log.
         values.put("number-unknown-voter-connections", () -> 0);
 
         QuorumMeters meters = quorum.meters();
