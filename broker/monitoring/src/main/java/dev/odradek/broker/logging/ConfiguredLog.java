@@ -5,33 +5,33 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Where a logging configuration of the user's sends what is logged.
+/// The log output defined by a custom logging configuration.
 ///
 /// Thread-safe.
 public interface ConfiguredLog {
-    /// Least level by logger, of ours and of all that the configuration names; "" is the root. By
-    /// the names that log4j has for levels.
+    /// The threshold of each logger, as a log4j level name, for Odradek's loggers and all those in
+    /// the configuration. The root logger is "".
     Map<String, String> levels();
 
-    /// What of the configuration has no effect, in words for its author; empty when all has.
+    /// Descriptions, for the operator, of the parts of the configuration that have no effect; empty
+    /// if there are none.
     List<String> ignored();
 
-    /// @param level one of Kafka's
+    /// @param level a Kafka log level name
     void write(
             Instant time, String level, String logger, String message, @Nullable Throwable thrown);
 
-    /// Writes what is still in memory; the last call.
+    /// Flushes buffered output. No other method may be called afterward.
     void close();
 
-    /// Reads the configuration that the system properties name.
+    /// Loads the configuration named by the system properties.
     interface Opener {
-        /// @param changed called whenever the user has edited the configuration, if it asks to be
-        ///   watched
-        /// @throws UnusableConfigurationException when it cannot be read or says nothing
+        /// @param changed called whenever the configuration file changes, if it enables monitoring
+        /// @throws UnusableConfigurationException if the configuration cannot be read or is empty
         ConfiguredLog open(Runnable changed) throws UnusableConfigurationException;
     }
 
-    /// A logging configuration that cannot be used; the message says why.
+    /// The logging configuration cannot be used. The message gives the reason.
     final class UnusableConfigurationException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -11,7 +11,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/// Hands all that is logged to a configuration of the user's.
+/// Passes all log records to a custom logging configuration.
 final class ConfiguredOutput extends Handler {
     private final Formatter lines = new LogLines();
     private final ConfiguredLog log;
@@ -39,14 +39,15 @@ final class ConfiguredOutput extends Handler {
                     lines.formatMessage(entry),
                     entry.getThrown());
         } catch (RuntimeException e) {
-            // Of an appender that tells its failures; whoever logs must not meet them.
+            // Thrown by an appender that propagates its failures. It must not reach the logging
+            // caller.
             reportError(null, e, ErrorManager.WRITE_FAILURE);
         }
     }
 
     @Override
     public void flush() {
-        // Each appender flushes as it was told to.
+        // Each appender flushes according to its own configuration.
     }
 
     @Override

@@ -1,9 +1,10 @@
-/// The node's log: lines on standard output and in the files that Kafka's operators know, or where
-/// a logging configuration of the user's sends them. Everything else logs through SLF4J.
+/// The node's logging: lines on standard output and in the files that Kafka operators know, or in
+/// the appenders of a custom logging configuration. All other code logs through SLF4J.
 ///
-/// Files: `server.log` and its siblings in the folder of the system property `kafka.logs.dir`.
+/// Files: `server.log` and its siblings, in the directory given by the system property
+/// `kafka.logs.dir`.
 ///
-/// Threads: any; whoever logs also writes.
+/// Threads: any; the logging thread also does the writing.
 @NullMarked
 package dev.odradek.broker.logging;
 

@@ -10,8 +10,7 @@ import dev.odradek.wire.TopicPartition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Requests that wait for partitions, Kafka's purgatories, and what is kept of fetches from one to
-/// the next.
+/// Registers the metrics of delayed requests (Kafka's purgatories) and of the fetch session cache.
 public final class WaitingMetrics {
     private static final String WAITING =
             "kafka.server:type=DelayedOperationPurgatory,name=%s,delayedOperation=%s";
@@ -21,7 +20,7 @@ public final class WaitingMetrics {
             "kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=";
     private static final String SESSIONS = "kafka.server:type=FetchSessionCache,name=";
 
-    /// Nothing of these waits here, as in most of Kafka's brokers.
+    /// Purgatories that are always empty here, as they are on most Kafka brokers.
     private static final List<String> NEVER_WAITING =
             List.of("AlterAcls", "RemoteFetch", "RemoteListOffsets");
 

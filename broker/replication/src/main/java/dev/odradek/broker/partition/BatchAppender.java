@@ -22,41 +22,41 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Appends what producers send: validates each batch, outside of any lock, and has the partition
-/// append it.
+/// Appends batches from producers: validates each batch without holding a lock, then appends it to
+/// the partition.
 public final class BatchAppender {
     private static final Logger log = LoggerFactory.getLogger(BatchAppender.class);
 
     private final Clock clock;
     private final BooleanSupplier recordsChecked;
 
-    /// A validator is used from the start to the end of one call, so a thread's own is never in two
-    /// hands.
+    /// A validator is used only within one call, so one per thread is sufficient.
     private final ThreadLocal<BatchValidator> validators;
 
-    /// Of batches that were written anew: how long that took, and how much memory.
+    /// The time and memory used to rebuild batches.
     private final Histogram conversionMs;
 
     private final Histogram conversionBytes;
 
     private final RateLimitedLog unavailableCodecs = RateLimitedLog.once(log);
 
-    /// What became of a batch.
+    /// The outcome of an append.
     public sealed interface Result {}
 
-    /// It is in the log, now or from an earlier try.
+    /// The batch is in the log, from this attempt or an earlier one.
     ///
-    /// @param logAppendTimeMs -1 where the producer's timestamps count
+    /// @param logAppendTimeMs -1 if the topic uses the producer's timestamps
     public record Appended(
             long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset)
             implements Result {}
 
-    /// It is not.
+    /// The batch was rejected.
     public record Refused(ErrorCode error, @Nullable String message, List<RecordError> recordErrors)
             implements Result {}
 
-    /// @param allocator for batches that are compressed anew
-    /// @param recordsChecked whether records are looked at now, or only the header of each batch
+    /// @param allocator allocates the buffers of recompressed batches
+    /// @param recordsChecked whether individual records are currently validated, or only batch
+    ///   headers
     public BatchAppender(Clock clock, ByteBufAllocator allocator, BooleanSupplier recordsChecked) {
         this.clock = clock;
         this.recordsChecked = recordsChecked;
@@ -65,13 +65,13 @@ public final class BatchAppender {
         this.validators = ThreadLocal.withInitial(() -> new BatchValidator(allocator));
     }
 
-    /// @param records what the producer sent for the partition; changed in place; null when it sent
-    ///   nothing
-    /// @param acksAll whether all in-sync replicas must have it
-    /// @param zstdAllowed whether the request's version knows zstd
+    /// @param records the producer's records for the partition, modified in place; null if it sent
+    ///   none
+    /// @param acksAll whether the request has acks=all
+    /// @param zstdAllowed whether the request version supports zstd
     /// @param guard from [Partition#startVerification], for the first batch of a transaction
-    /// @param receivedNanos when the request came, by [Clock#nanoTime()]: close enough for meters,
-    ///   and known for all its partitions
+    /// @param receivedNanos [Clock#nanoTime()] when the request arrived; accurate enough for
+    ///   meters, and shared by all partitions of the request
     public Result append(
             Partition partition,
             @Nullable ByteBuf records,
@@ -134,18 +134,17 @@ public final class BatchAppender {
         };
     }
 
-    /// How many milliseconds each batch took that had to be written anew, for its topic wants
-    /// another codec.
+    /// The time in milliseconds to rebuild each batch whose topic requires another codec.
     public Histogram conversionMs() {
         return conversionMs;
     }
 
-    /// How many bytes each of them took.
+    /// The size in bytes of each rebuilt batch.
     public Histogram conversionBytes() {
         return conversionBytes;
     }
 
-    /// For those who never need any.
+    /// Returns an empty histogram for request types that never convert batches.
     public Histogram noConversions() {
         return new Histogram(clock, 1);
     }

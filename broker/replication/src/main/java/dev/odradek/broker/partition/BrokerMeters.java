@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the partitions of a broker count together, and the way to what each topic counts.
+/// The broker-wide meters of all partitions, and the registry of per-topic meters.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class BrokerMeters {
     private final Clock clock;
     private final Meter isrExpands;
@@ -23,7 +23,7 @@ public final class BrokerMeters {
     private final WaitingRequests deletions = new WaitingRequests();
     private final Meter expiredProduces;
 
-    /// Of the few partitions that ever had any.
+    /// Only partitions that have had an expired produce request have an entry.
     private final Map<TopicPartition, Meter> expiredProducesOf = new ConcurrentHashMap<>();
 
     public BrokerMeters(Clock clock) {
@@ -43,24 +43,24 @@ public final class BrokerMeters {
         return new Meter(kind.eventType(), clock);
     }
 
-    // --- in-sync sets ----------------------------------------------------------------------------
+    // --- ISR changes -----------------------------------------------------------------------------
 
-    /// Changes of in-sync sets that this broker asked for: replicas came in.
+    /// The rate of ISR expansions requested by this broker.
     public Meter isrExpands() {
         return isrExpands;
     }
 
-    /// Replicas went out.
+    /// The rate of ISR shrinks requested by this broker.
     public Meter isrShrinks() {
         return isrShrinks;
     }
 
-    /// The controller refused.
+    /// The rate of ISR changes that the controller rejected.
     public Meter failedIsrUpdates() {
         return failedIsrUpdates;
     }
 
-    /// @param before what held when the controller was asked
+    /// @param before the leadership state when the change was requested
     void onIsrAnswer(Leadership.Leading before, Answer answer) {
         if (answer.error() != ErrorCode.NONE) {
             failedIsrUpdates.mark(1);
@@ -71,42 +71,42 @@ public final class BrokerMeters {
         }
     }
 
-    // --- traffic ---------------------------------------------------------------------------------
+    // --- Traffic ---------------------------------------------------------------------------------
 
-    /// Of all topics together.
+    /// Returns the meter for all topics combined.
     public Meter traffic(Traffic kind) {
         return traffic[kind.ordinal()];
     }
 
-    /// Counts it for all topics together.
+    /// Records events in the meter for all topics combined.
     ///
-    /// @param nowNanos by the clock's [Clock#nanoTime()]
+    /// @param nowNanos the current [Clock#nanoTime()]
     public void mark(Traffic kind, long events, long nowNanos) {
         traffic[kind.ordinal()].mark(events, nowNanos);
     }
 
-    /// As [#mark], for callers that do not know the time.
+    /// Like [#mark], for callers that do not have the current time.
     public void markNow(Traffic kind, long events) {
         traffic[kind.ordinal()].mark(events);
     }
 
-    /// Those of the topics with replicas here, by name; a view.
+    /// A view of the meters of the topics with replicas on this broker, by topic name.
     public Map<String, TopicMeters> topics() {
         return topics;
     }
 
-    /// For a partition of that topic, which keeps it.
+    /// Returns the meters of a topic, for one of its partitions to keep.
     TopicMeters topic(String name) {
         return topics.computeIfAbsent(name, _ -> new TopicMeters(this));
     }
 
-    /// No partition of the topic is here any more.
+    /// Removes the meters of a topic that no longer has a replica on this broker.
     public void forget(String topic) {
         topics.remove(topic);
         expiredProducesOf.keySet().removeIf(partition -> partition.topic().equals(topic));
     }
 
-    /// No partition of the topic is led here any more.
+    /// Called when this broker no longer leads any partition of the topic.
     public void leadNone(String topic) {
         TopicMeters known = topics.get(topic);
         if (known != null) {
@@ -114,29 +114,30 @@ public final class BrokerMeters {
         }
     }
 
-    // --- requests that wait ----------------------------------------------------------------------
+    // --- Delayed requests ------------------------------------------------------------------------
 
-    /// Those that wait for their records to be acknowledged.
+    /// The produce requests that are waiting for their records to be acknowledged.
     public WaitingRequests produces() {
         return produces;
     }
 
-    /// Those that wait for all replicas to have deleted records.
+    /// The DeleteRecords requests that are waiting for all replicas.
     public WaitingRequests deletions() {
         return deletions;
     }
 
-    /// How often the records of a partition were not acknowledged in time, all together.
+    /// The rate at which a partition's records were not acknowledged in time, for all partitions
+    /// combined.
     public Meter expiredProduces() {
         return expiredProduces;
     }
 
-    /// The same of each partition of which that is true; a view.
+    /// A view of the same rate per partition, for partitions where this has happened.
     public Map<TopicPartition, Meter> expiredProducesOf() {
         return expiredProducesOf;
     }
 
-    /// Records were not acknowledged in time.
+    /// Records that a produce request to the partition timed out.
     void onExpiredProduce(TopicPartition partition) {
         expiredProduces.mark(1);
         expiredProducesOf.computeIfAbsent(partition, _ -> new Meter("requests", clock)).mark(1);

@@ -2,16 +2,17 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.wire.codec.Uuid;
 
-/// What a leader has to know of other brokers before it counts on them. Any thread; answers by the
-/// newest metadata that this broker has.
+/// The state of other brokers that a leader needs for ISR decisions, based on this broker's latest
+/// metadata. May be called on any thread.
 public interface BrokerStates {
-    /// In place of the epoch of a broker that is not registered.
+    /// The epoch of a broker that is not registered.
     long UNKNOWN_EPOCH = -1;
 
-    /// Whether the broker may be in sync: registered, not fenced, not shutting down (KIP-841).
+    /// Whether the broker may be in the ISR: registered, not fenced and not shutting down
+    /// (KIP-841).
     boolean isEligible(int brokerId);
 
-    /// Whether the broker can serve a replica that lies in this log directory (KIP-858).
+    /// Whether the broker can serve a replica in this log directory (KIP-858).
     default boolean isOnline(int brokerId, Uuid directory) {
         return true;
     }
@@ -22,7 +23,7 @@ public interface BrokerStates {
     /// The epoch of the broker's registration, or [#UNKNOWN_EPOCH].
     long epoch(int brokerId);
 
-    /// A node that knows of no other.
+    /// The view of a node that knows no other brokers.
     BrokerStates NONE =
             new BrokerStates() {
                 @Override

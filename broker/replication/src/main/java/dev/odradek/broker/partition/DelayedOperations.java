@@ -7,30 +7,32 @@ import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The operations that a partition keeps waiting: produces until their records are committed, or as
-/// durable here as is asked for; deletions until all replicas have made them; and, as listeners,
-/// fetches until there is more to read.
+/// The delayed operations of a partition. Produce requests wait until their records are committed
+/// or flushed as required, deletions wait until all replicas have applied them, and fetches, as
+/// listeners, wait for more data.
 ///
-/// What a change completes is gathered under the partition's lock, and told once that is free.
-@OwnedBy("the partition's lock; listeners come, go and are told without it")
+/// The operations that a change completes are collected under the partition's lock, and notified
+/// after it is released.
+@OwnedBy("the partition's lock; listeners are added, removed and notified without it")
 final class DelayedOperations {
     private final OffsetWaiters commitWaiters = new OffsetWaiters();
     private final OffsetWaiters flushWaiters = new OffsetWaiters();
-    // Until no replica has records below an offset.
+    // These wait until no replica has records below an offset.
     private final OffsetWaiters deletionWaiters = new OffsetWaiters();
     private final PartitionListeners listeners = new PartitionListeners();
     private final PartitionListeners endListeners = new PartitionListeners();
-    // About what lies between the high watermark and the end of the log.
+    // The approximate size of the records between the high watermark and the log end offset.
     private long uncommittedBytes;
 
-    /// What a change completes.
+    /// The operations that a change completes.
     ///
-    /// @param reached who waited for it, and is told `decided`
-    /// @param committedBytes about how much became readable
+    /// @param reached the waiters to notify
+    /// @param decided the result passed to the waiters
+    /// @param committedBytes the approximate number of bytes that became readable
     record Completed(List<CommitWaiter> reached, ErrorCode decided, int committedBytes) {
         static final Completed NOTHING = new Completed(List.of(), ErrorCode.NONE, 0);
 
-        /// These are told the same.
+        /// Returns a copy with additional waiters, which get the same result.
         Completed with(List<CommitWaiter> others) {
             var all = new ArrayList<>(reached);
             all.addAll(others);
@@ -38,7 +40,7 @@ final class DelayedOperations {
         }
     }
 
-    // --- waiters; with the lock ------------------------------------------------------------------
+    // --- Waiters; called with the lock held ------------------------------------------------------
 
     void awaitCommit(long endOffset, CommitWaiter waiter) {
         commitWaiters.add(endOffset, waiter);
@@ -62,22 +64,23 @@ final class DelayedOperations {
         deletionWaiters.remove(waiter);
     }
 
-    /// The log has grown by about so much.
+    /// Records that the log has grown by approximately `sizeBytes`.
     void onArrival(int sizeBytes) {
         uncommittedBytes += sizeBytes;
     }
 
-    /// The high watermark may have moved.
+    /// Called when the high watermark may have advanced.
     ///
-    /// @param before where it was
-    /// @param now the log's offsets
-    /// @param decided what those hear who waited for that
+    /// @param before the previous high watermark
+    /// @param now the log's current offsets
+    /// @param decided the result for the waiters whose offset is now committed
     Completed onCommit(long before, LogOffsets now, ErrorCode decided) {
         long committed = now.highWatermark() - before;
         if (committed <= 0) {
             return Completed.NOTHING;
         }
-        // About the share that the records have; never nothing, of which nobody would be told.
+        // Estimate the bytes in proportion to the offsets. Use at least 1, or no listener would be
+        // notified.
         double share = (double) committed / (now.logEndOffset() - before);
         long bytes = Math.max(1, (long) (share * uncommittedBytes));
         uncommittedBytes = Math.max(0, uncommittedBytes - bytes);
@@ -87,27 +90,28 @@ final class DelayedOperations {
                 (int) Math.min(bytes, Integer.MAX_VALUE));
     }
 
-    /// Everything below `recoveryPoint` is on the device.
+    /// Called when everything below `recoveryPoint` has been flushed.
     Completed onFlush(long recoveryPoint) {
         return new Completed(flushWaiters.reached(recoveryPoint), ErrorCode.NONE, 0);
     }
 
-    /// No replica that is alive has records below `lowWatermark`: takes out who waited for that.
+    /// Removes and returns the deletion waiters that are satisfied now that no live replica has
+    /// records below `lowWatermark`.
     List<CommitWaiter> onDeletion(long lowWatermark) {
         return deletionWaiters.reached(lowWatermark);
     }
 
-    /// Nothing that was appended will be committed or flushed here.
+    /// Fails the operations that wait for a commit or flush.
     Completed failAppends(ErrorCode error) {
         return new Completed(commitWaiters.all(), error, 0).with(flushWaiters.all());
     }
 
-    /// What anybody waits for will not come.
+    /// Fails all waiting operations.
     Completed failAll(ErrorCode error) {
         return failAppends(error).with(deletionWaiters.all());
     }
 
-    // --- without the lock ------------------------------------------------------------------------
+    // --- Notifications; called without the lock --------------------------------------------------
 
     void tell(Completed completed) {
         OffsetWaiters.tell(completed.reached(), completed.decided());
@@ -116,8 +120,8 @@ final class DelayedOperations {
         }
     }
 
-    /// @param bound up to where `listener` reads: at the log's end it hears of what is appended,
-    ///   else of what is committed
+    /// @param bound the offset up to which `listener` reads; with LOG_END it is notified of
+    ///   appends, otherwise of commits
     void watch(PartitionListener listener, ReadBound bound) {
         (bound == ReadBound.LOG_END ? endListeners : listeners).add(listener);
     }
@@ -131,12 +135,12 @@ final class DelayedOperations {
         endListeners.progress(sizeBytes);
     }
 
-    /// Those who read up to the log's end are to look at once.
+    /// Wakes the listeners that read up to the log end offset.
     void tellFollowers() {
         endListeners.change();
     }
 
-    /// All are to look: the partition is led by another.
+    /// Wakes all listeners after a leadership change.
     void tellChange() {
         listeners.change();
         endListeners.change();

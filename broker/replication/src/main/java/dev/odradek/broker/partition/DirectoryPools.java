@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Workers for the parts of requests that may wait for a log directory, such as offset lookups by
-/// time. Each directory has a pool of its own, so a stalled one takes no thread from the others.
+/// Workers for the parts of requests that may block on a log directory, such as offset lookups by
+/// timestamp. Each directory has its own pool, so a stalled directory takes no threads from the
+/// others.
 ///
 /// Thread-safe. Pools and threads are created on demand.
 public final class DirectoryPools implements AutoCloseable {
@@ -35,19 +36,19 @@ public final class DirectoryPools implements AutoCloseable {
         this.threadsPerDirectory = threadsPerDirectory;
     }
 
-    /// The workers of the directory that holds `partition`.
+    /// Returns the workers of the directory that holds `partition`.
     ///
-    /// @throws QueueClosedException if the node is stopping
+    /// @throws QueueClosedException if the node is shutting down
     public WorkerPool of(Partition partition) {
         return pool(directory(partition));
     }
 
-    /// The workers for requests that may wait for any directory.
+    /// Returns the workers for requests that may block on any directory.
     public WorkerPool ofAnyDirectory() {
         return pool(ANY_DIRECTORY);
     }
 
-    /// Starts to collect the work of one request.
+    /// Starts collecting the jobs of one request.
     public Batch batch() {
         return new Batch();
     }
@@ -75,7 +76,7 @@ public final class DirectoryPools implements AutoCloseable {
         return ColdReads.logDirectory(partition.log().directory());
     }
 
-    /// The jobs of one request. Directories work in parallel, each on its jobs in order.
+    /// The jobs of one request. Directories run in parallel, and each runs its jobs in order.
     public final class Batch {
         private final Map<Path, List<Runnable>> jobs = new LinkedHashMap<>();
         private final AtomicInteger running = new AtomicInteger();
@@ -89,8 +90,8 @@ public final class DirectoryPools implements AutoCloseable {
 
         /// Runs the jobs.
         ///
-        /// @param onEnd called after the last job, on its worker, or at once if there is none; with
-        ///   the exception of a job that failed, or null
+        /// @param onEnd called after the last job, on its worker, or immediately if there are no
+        ///   jobs; receives the exception of a failed job, or null
         public void start(Consumer<@Nullable Throwable> onEnd) {
             if (jobs.isEmpty()) {
                 onEnd.accept(null);

@@ -1,12 +1,12 @@
 package dev.odradek.broker.partition;
 
-/// What a follower says of itself with each fetch of a partition.
+/// The state that a follower reports with each fetch of a partition.
 ///
-/// @param replicaId its broker id, as it claims
-/// @param brokerEpoch of its registration; -1 when it does not say (before KIP-903)
-/// @param currentLeaderEpoch the epoch it believes in; -1 when it does not say
-/// @param endOffset the offset it fetches from: all before it has
-/// @param startOffset where its log starts; -1 when it does not say
+/// @param replicaId the broker ID that the follower claims
+/// @param brokerEpoch its broker epoch; -1 if not provided (before KIP-903)
+/// @param currentLeaderEpoch the leader epoch known to it; -1 if not provided
+/// @param endOffset its fetch offset; it has all earlier records
+/// @param startOffset its log start offset; -1 if not provided
 public record FollowerFetch(
         int replicaId,
         long brokerEpoch,

@@ -4,18 +4,18 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// How far one follower is, as its fetches in this leader epoch told.
+/// The replication progress of one follower, from its fetches in the current leader epoch.
 ///
-/// It has caught up to a moment when it has all that the leader had then. A follower at the log's
-/// end need not fetch to stay there: the moment in which the leader goes on without it counts.
+/// A follower is caught up to a point in time if it has everything that the leader had then. A
+/// follower at the log end offset stays caught up without fetching, until the leader's next append.
 @OwnedBy("the partition's lock")
 final class FollowerProgress {
     static final long UNKNOWN = -1;
 
-    /// When those caught up who never were in sync.
+    /// The caught-up time of a follower that has never been in sync.
     static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
 
-    // No fetch has told one; -1 is what old followers tell.
+    // No fetch has reported an epoch yet. This differs from -1, which old followers report.
     private static final long NO_EPOCH = Long.MIN_VALUE;
 
     private final int brokerId;
@@ -27,7 +27,8 @@ final class FollowerProgress {
     private long leaderEndAtFetch = UNKNOWN;
     private @Nullable Uuid directory;
 
-    /// @param caughtUpMs monotonic time up to which it counts as caught up before its first fetch
+    /// @param caughtUpMs the monotonic time up to which the follower counts as caught up before its
+    ///   first fetch
     FollowerProgress(int brokerId, long caughtUpMs) {
         this.brokerId = brokerId;
         this.caughtUpMs = caughtUpMs;
@@ -37,27 +38,27 @@ final class FollowerProgress {
         return brokerId;
     }
 
-    /// In which log directory its broker has it, as the controller knows.
+    /// Sets the log directory of the follower's replica, as known to the controller.
     void liesIn(@Nullable Uuid directoryId) {
         directory = directoryId;
     }
 
-    /// The end of its log; [#UNKNOWN] before its first fetch.
+    /// The follower's log end offset; [#UNKNOWN] before its first fetch.
     long endOffset() {
         return endOffset;
     }
 
-    /// The start of its log; [#UNKNOWN] before its first fetch.
+    /// The follower's log start offset; [#UNKNOWN] before its first fetch.
     long startOffset() {
         return startOffset;
     }
 
-    /// Monotonic time up to which it had all that the leader had.
+    /// The last monotonic time at which the follower had everything that the leader had.
     long caughtUpMs() {
         return caughtUpMs;
     }
 
-    /// The incarnation that fetches; -1 when it does not say.
+    /// The broker epoch in the follower's fetches; -1 if not provided.
     long brokerEpoch() {
         return brokerEpoch == NO_EPOCH ? BrokerStates.UNKNOWN_EPOCH : brokerEpoch;
     }
@@ -75,14 +76,14 @@ final class FollowerProgress {
         fetchMs = nowMs;
     }
 
-    /// The leader's log is about to grow beyond `leaderEnd`.
+    /// Called just before the leader's log grows beyond `leaderEnd`.
     void onAppend(long leaderEnd, long nowMs) {
         if (endOffset == leaderEnd) {
             caughtUpMs = Math.max(caughtUpMs, nowMs);
         }
     }
 
-    /// That it had caught up counts no longer.
+    /// Resets the caught-up time, so that the follower has to catch up again.
     void dismiss() {
         caughtUpMs = LONG_AGO_MS;
     }
@@ -91,10 +92,10 @@ final class FollowerProgress {
         return endOffset == leaderEnd || nowMs - caughtUpMs <= lagMsMax;
     }
 
-    /// Whether the broker may join the in-sync set: alive, and the very incarnation that fetched,
-    /// since one that has started anew may have lost what the earlier one had (KIP-903). One that
-    /// says that its log directory has failed, or is full, copies nothing more, be it at the log's
-    /// end or not.
+    /// Whether the follower may join the ISR. Its broker must be eligible and have the same epoch
+    /// as the one that fetched, since a restarted broker may have lost data (KIP-903). A follower
+    /// whose log directory is offline or full replicates nothing more, even if it is at the log end
+    /// offset.
     boolean isEligible(BrokerStates brokers) {
         return brokerEpoch != NO_EPOCH
                 && brokers.isEligible(brokerId)

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows of its followers, and what follows from it: how far the high watermark may
-/// go, who is to join the in-sync set, who is to leave it.
+/// A leader's view of its followers, and the decisions based on it: how far the high watermark may
+/// advance, and which replicas join or leave the ISR.
 @OwnedBy("the partition's lock")
 final class Followers {
     private final ReplicaContext context;
@@ -18,13 +18,14 @@ final class Followers {
         this.context = context;
     }
 
-    /// A leader epoch begins: nothing is known of anybody, and who is in sync has time to show it.
+    /// Starts a leader epoch. All follower progress is discarded, and ISR members get the full lag
+    /// time to fetch.
     void begin(Leadership.Leading leading, PartitionRegistration decided) {
         all = List.of();
         adapt(leading, decided);
     }
 
-    /// The replicas may be others; what is known of those that stay is kept.
+    /// Updates the replica set, keeping the progress of the replicas that remain.
     void adapt(Leadership.Leading leading, PartitionRegistration decided) {
         long nowMs = context.clock().monotonicMs();
         List<FollowerProgress> adapted = new ArrayList<>(leading.replicas().size());
@@ -42,8 +43,8 @@ final class Followers {
         all = adapted;
     }
 
-    /// The controller has taken these out of the in-sync set: nobody waits for them any longer,
-    /// until they show that they keep up.
+    /// Resets the caught-up time of followers that the controller removed from the ISR, so that
+    /// they do not hold back the high watermark until they catch up again.
     void dismiss(List<Integer> gone) {
         for (FollowerProgress follower : all) {
             if (gone.contains(follower.brokerId())) {
@@ -56,7 +57,7 @@ final class Followers {
         all = List.of();
     }
 
-    /// @return null when `brokerId` is no follower
+    /// @return null if `brokerId` is not a follower
     @Nullable FollowerProgress get(int brokerId) {
         for (FollowerProgress follower : all) {
             if (follower.brokerId() == brokerId) {
@@ -66,7 +67,7 @@ final class Followers {
         return null;
     }
 
-    /// The log is about to grow beyond `leaderEnd`.
+    /// Called just before the log grows beyond `leaderEnd`.
     void onAppend(long leaderEnd) {
         if (!all.isEmpty()) {
             long nowMs = context.clock().monotonicMs();
@@ -76,11 +77,11 @@ final class Followers {
         }
     }
 
-    /// Up to where everybody has the records who must: the in-sync replicas, those that the
-    /// controller is asked to take in, and those that are about to be.
+    /// Returns the lowest log end offset among the ISR members, the replicas in a pending ISR
+    /// expansion, and those about to join.
     ///
-    /// @param ownOffset up to where this broker's own copy counts
-    /// @param leaderEnd the log's end
+    /// @param ownOffset the offset up to which the leader's own copy counts
+    /// @param leaderEnd the leader's log end offset
     long commonEnd(Leadership.Leading leading, long ownOffset, long leaderEnd) {
         long common = ownOffset;
         for (FollowerProgress follower : all) {
@@ -93,14 +94,14 @@ final class Followers {
         return common;
     }
 
-    /// One that is not eligible must not hold the high watermark back (KAFKA-15021).
+    /// An ineligible replica must not hold back the high watermark (KAFKA-15021).
     private boolean isAboutToJoin(FollowerProgress follower, long leaderEnd) {
         return follower.isCaughtUp(
                         leaderEnd, context.clock().monotonicMs(), context.lagMsMax().getAsLong())
                 && follower.isEligible(context.brokers());
     }
 
-    /// The greatest offset below which no replica that is alive has records.
+    /// Returns the low watermark: the greatest offset below which no live replica has records.
     long commonStart(long ownStart) {
         long common = ownStart;
         for (FollowerProgress follower : all) {
@@ -111,7 +112,7 @@ final class Followers {
         return common;
     }
 
-    /// The in-sync followers that have `offset`, the furthest first.
+    /// Returns the in-sync followers that have `offset`, by descending log end offset.
     List<Integer> holding(Leadership.Leading leading, long offset) {
         return all.stream()
                 .filter(follower ->
@@ -126,10 +127,10 @@ final class Followers {
                 .toList();
     }
 
-    /// The in-sync set with those who have reached the high watermark and this epoch's start
-    /// (KAFKA-7128), and are not about to fall out of it again.
+    /// Returns the ISR plus the followers that have reached the high watermark and the start of
+    /// this epoch (KAFKA-7128), and would not immediately drop out again.
     ///
-    /// @return null when nobody is to join
+    /// @return null if no follower should join
     @Nullable List<Integer> expanded(
             Leadership.Leading leading, long highWatermark, long leaderEnd) {
         List<Integer> expanded = null;
@@ -145,9 +146,9 @@ final class Followers {
         return expanded;
     }
 
-    /// The in-sync set without those who are behind for too long.
+    /// Returns the ISR without the followers that have lagged for too long.
     ///
-    /// @return null when nobody is to leave
+    /// @return null if no follower should leave
     @Nullable List<Integer> shrunk(Leadership.Leading leading, long leaderEnd) {
         long nowMs = context.clock().monotonicMs();
         long lagMsMax = context.lagMsMax().getAsLong();
@@ -162,8 +163,7 @@ final class Followers {
         return shrunk;
     }
 
-    /// The members of a set with the epochs of their brokers, as the controller wants to check
-    /// them.
+    /// Pairs the members of an ISR with their broker epochs, for the controller to validate.
     List<IsrProposals.Member> members(List<Integer> isr) {
         List<IsrProposals.Member> members = new ArrayList<>(isr.size());
         for (int member : isr) {
@@ -178,14 +178,14 @@ final class Followers {
         return members;
     }
 
-    /// Where the followers are, for a log line.
+    /// The log end offsets of the followers, for logging.
     @Override
     public String toString() {
         var text = new StringBuilder();
         for (FollowerProgress follower : all) {
             text.append(text.isEmpty() ? "" : ", ")
                     .append(follower.brokerId())
-                    .append(" at ")
+                    .append(" at offset ")
                     .append(follower.endOffset());
         }
         return text.toString();

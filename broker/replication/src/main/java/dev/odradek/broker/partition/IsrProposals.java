@@ -5,17 +5,17 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Where a leader asks the controller for another set of in-sync replicas. Source: KIP-497.
+/// Sends a leader's ISR change requests to the controller. Source: KIP-497.
 @FunctionalInterface
 public interface IsrProposals {
-    /// Asks; from any thread, with no lock held.
+    /// Proposes an ISR change. Called on any thread, with no lock held.
     ///
-    /// @param decided told once, by any thread, what the controller said
+    /// @param decided called once, on any thread, with the controller's response
     void propose(Proposal proposal, Consumer<Answer> decided);
 
-    /// Another set of in-sync replicas.
+    /// A proposed ISR.
     ///
-    /// @param partitionEpoch the state of the partition that it is a change of
+    /// @param partitionEpoch the partition epoch on which the change is based
     record Proposal(
             Uuid topicId, int partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
         public Proposal {
@@ -23,13 +23,13 @@ public interface IsrProposals {
         }
     }
 
-    /// @param brokerEpoch of the incarnation that was seen in sync; -1 when that is not known
+    /// @param brokerEpoch the broker epoch with which the replica was seen in sync; -1 if unknown
     ///   (KIP-903)
     record Member(int brokerId, long brokerEpoch) {}
 
-    /// What the controller made of it.
+    /// The controller's response to a proposal.
     ///
-    /// @param isr and the epochs count when there is no error
+    /// @param isr the new ISR; like the epochs, valid only if there is no error
     record Answer(ErrorCode error, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
         public Answer {
             isr = List.copyOf(isr);

@@ -4,19 +4,18 @@ import dev.odradek.log.ReplicaConfig;
 import dev.odradek.wire.ErrorCode;
 import java.util.List;
 
-/// What this broker is to a partition, as the controller said last. Immutable; read by all without
-/// a lock.
+/// This broker's role for a partition, as last assigned by the controller. Immutable, and read
+/// without a lock.
 public sealed interface Leadership {
-    /// The leader epoch that goes with it.
+    /// The leader epoch.
     int epoch();
 
-    /// The broker that leads; -1 when none does.
+    /// The leader's broker ID; -1 if there is no leader.
     int leaderId();
 
-    /// Why somebody who believes in `currentLeaderEpoch` cannot be served; NONE when it can
-    /// (KIP-320).
+    /// Validates a client's leader epoch, and returns NONE if it can be served (KIP-320).
     ///
-    /// @param currentLeaderEpoch -1 when it does not say
+    /// @param currentLeaderEpoch -1 if not provided
     default ErrorCode checkEpoch(int currentLeaderEpoch) {
         if (currentLeaderEpoch < 0 || currentLeaderEpoch == epoch()) {
             return ErrorCode.NONE;
@@ -26,13 +25,15 @@ public sealed interface Leadership {
                 : ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
 
-    /// This broker leads.
+    /// This broker is the leader.
     ///
-    /// @param partitionEpoch counts the controller's changes of the partition
-    /// @param replicas all replicas, by broker id
-    /// @param isr replicas in sync, this broker among them
-    /// @param maximalIsr with those that the controller is asked to take in: it may have done so
-    /// @param startOffset the log's end when this epoch began: offsets below it are of earlier
+    /// @param partitionEpoch incremented with each change that the controller makes to the
+    ///   partition
+    /// @param replicas the broker IDs of all replicas
+    /// @param isr the committed ISR, which includes this broker
+    /// @param maximalIsr the ISR plus the replicas in a pending expansion, which the controller may
+    ///   already have accepted
+    /// @param startOffset the log end offset when this epoch began; lower offsets belong to earlier
     ///   epochs
     record Leading(
             int epoch,
@@ -49,13 +50,13 @@ public sealed interface Leadership {
             maximalIsr = List.copyOf(maximalIsr);
         }
 
-        /// In-sync replicas that a commit takes: never more than there are replicas. Source:
-        /// Kafka's Partition.effectiveMinIsr.
+        /// The ISR size required to commit, capped at the number of replicas. Source: Kafka's
+        /// Partition.effectiveMinIsr.
         public int minInsync(ReplicaConfig config) {
             return Math.min(config.minInsyncReplicas(), replicas.size());
         }
 
-        /// The same with another in-sync set, decided or, as long as it is not, possible.
+        /// Returns a copy with another partition epoch, committed ISR and maximal ISR.
         Leading with(int newPartitionEpoch, List<Integer> newIsr, List<Integer> newMaximalIsr) {
             return new Leading(
                     epoch,
@@ -68,6 +69,6 @@ public sealed interface Leadership {
         }
     }
 
-    /// Another broker leads, or none.
+    /// Another broker is the leader, or there is no leader.
     record Following(int epoch, int leaderId) implements Leadership {}
 }

@@ -8,19 +8,20 @@ import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.record.OversizedRecordException;
 import org.jspecify.annotations.Nullable;
 
-/// The offset that belongs to a timestamp, as clients ask with ListOffsets. The special timestamps
-/// are Kafka's.
+/// The result of looking up an offset by timestamp for ListOffsets. The special timestamps are
+/// Kafka's.
 public sealed interface OffsetQuery {
     byte READ_COMMITTED = 1;
 
-    /// @param offset -1 when no record has such a timestamp
-    /// @param timestampMs of that record; -1 for special timestamps that name none
-    /// @param leaderEpoch in which it was written; -1 when unknown
+    /// @param offset -1 if no record matches the timestamp
+    /// @param timestampMs the record's timestamp; -1 for special timestamps that do not refer to a
+    ///   record
+    /// @param leaderEpoch the epoch in which the record was written; -1 if unknown
     record Found(long offset, long timestampMs, int leaderEpoch) implements OffsetQuery {}
 
     record Failed(ErrorCode error) implements OffsetQuery {}
 
-    /// Whether a request of that version may ask for the timestamp.
+    /// Whether the request version supports the timestamp.
     static boolean isKnown(long timestamp, short version) {
         if (timestamp >= OffsetForTime.EARLIEST) {
             return true;
@@ -31,9 +32,10 @@ public sealed interface OffsetQuery {
                 || (timestamp == OffsetForTime.EARLIEST_PENDING_UPLOAD && version >= 11);
     }
 
-    /// Asks a partition that is led here. May read the log: not for an event loop.
+    /// Looks up the offset in a partition that this broker leads. May read the log, so it must not
+    /// run on an event loop.
     ///
-    /// @param timestamp epoch ms, or a special one
+    /// @param timestamp epoch milliseconds, or a special timestamp
     static OffsetQuery answer(Partition partition, long timestamp, ListOffsetsRequest request) {
         boolean committedOnly = request.isolationLevel() == READ_COMMITTED;
         boolean consumer = request.replicaId() == -1;
@@ -43,7 +45,7 @@ public sealed interface OffsetQuery {
                         ? log.logEndOffset()
                         : committedOnly ? log.lastStableOffset() : log.highWatermark();
         Leadership leadership = partition.leadership();
-        // A new leader does not know yet how far its predecessor had committed (KIP-207).
+        // A new leader does not yet know how far its predecessor had committed (KIP-207).
         boolean lagging =
                 consumer
                         && leadership instanceof Leadership.Leading leading
@@ -55,7 +57,7 @@ public sealed interface OffsetQuery {
         }
         if (timestamp == OffsetForTime.LATEST_TIERED
                 || timestamp == OffsetForTime.EARLIEST_PENDING_UPLOAD) {
-            // Without tiered storage nothing is uploaded and nothing waits to be.
+            // Without tiered storage, no offset is uploaded or pending upload.
             return new Found(-1, -1, -1);
         }
         try {

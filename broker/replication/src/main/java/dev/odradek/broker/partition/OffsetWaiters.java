@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.slf4j.LoggerFactory;
 
-/// Who waits until the high watermark, or another offset of the log, has come that far; the lowest
-/// offset first.
+/// Callbacks that wait for the high watermark, or another offset of the log, to reach a target.
+/// Ordered by target offset.
 @OwnedBy("the partition's lock")
 final class OffsetWaiters {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(OffsetWaiters.class));
@@ -33,8 +33,8 @@ final class OffsetWaiters {
         entries.removeIf(entry -> entry.waiter().equals(waiter));
     }
 
-    /// Takes out those that an offset satisfies; the caller tells them after it has let go of the
-    /// lock.
+    /// Removes and returns the waiters that `offset` satisfies. The caller notifies them after
+    /// releasing the lock.
     List<CommitWaiter> reached(long offset) {
         if (entries.isEmpty() || entries.peek().endOffset() > offset) {
             return List.of();
@@ -46,15 +46,15 @@ final class OffsetWaiters {
         return reached;
     }
 
-    /// Takes out all: this broker leads no longer.
+    /// Removes and returns all waiters, for when this broker is no longer the leader.
     List<CommitWaiter> all() {
         List<CommitWaiter> all = entries.stream().map(Entry::waiter).toList();
         entries.clear();
         return all;
     }
 
-    /// One who cannot take it keeps neither the others from hearing of it nor whoever appended from
-    /// going on.
+    /// Notifies the waiters. A failing callback affects neither the other waiters nor the appending
+    /// thread.
     static void tell(List<CommitWaiter> waiters, ErrorCode error) {
         for (CommitWaiter waiter : waiters) {
             try {

@@ -30,44 +30,44 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A partition with a replica on this broker: its log, who leads it, and who waits for it.
+/// A partition with a replica on this broker: its log, its leadership and its delayed operations.
 ///
 /// ```
-///             controller names this broker
+///             controller elects this broker
 ///   Following ------------------------------> Leading
 ///             <------------------------------
-///             controller names another, or none
+///             controller elects another, or none
 /// ```
 ///
-/// The partition's lock is never held during I/O, so any thread may take it. Whoever changes the
-/// log holds the [WriteLock] instead, which it acquires only in the role that the change belongs
-/// to. The leadership may change during such a write:
+/// The partition's lock is never held during I/O, so any thread may take it. A thread that changes
+/// the log holds the [WriteLock] instead, which it acquires only while the broker has the role that
+/// the change requires. Leadership may change during such a write:
 ///
-/// | change | at once | when the write has returned |
+/// | change | immediately | when the write has returned |
 /// | --- | --- | --- |
 /// | to follower | waiters and waiting writers fail | the write is not acknowledged; fetching begins ([#whenWritten]) |
-/// | to leader | the old leader is no longer followed | the epoch begins at the log's end |
-/// | to a new epoch of this leader | nothing | the epoch begins at the log's end |
+/// | to leader | the old leader is no longer followed | the epoch begins at the log end offset |
+/// | to a new epoch of this leader | nothing | the epoch begins at the log end offset |
 @OwnedBy("its own lock")
 public final class Partition {
-    /// Whoever leads now may append.
+    /// Permits an append in any leader epoch.
     public static final int ANY_EPOCH = -1;
 
     private final ReplicaContext context;
     private final TopicMeters meters;
     private final ReentrantLock lock = new ReentrantLock();
     private final WriteLock writeLock = new WriteLock(lock);
-    // Another one after a move to another log directory; changed under the lock.
+    // Replaced, under the lock, when the replica moves to another log directory.
     private volatile PartitionLog log;
     private final DelayedOperations delayed = new DelayedOperations();
     private final PartitionLeader leader;
     private volatile Leadership leadership =
             new Leadership.Following(-1, PartitionRegistration.NO_LEADER);
-    // As the controller decided last, which is in the cluster's image anyway; null before.
+    // The controller's latest registration, shared with the metadata image; null before the first.
     private volatile @Nullable PartitionRegistration decided;
-    // An election of this broker that waits for the write in progress.
+    // A pending election of this broker, which takes effect when the write in progress returns.
     private @Nullable PartitionRegistration election;
-    // The first epoch that this broker has led since it last followed.
+    // The first epoch of this broker's current uninterrupted leadership.
     private int leadsSinceEpoch;
 
     public Partition(ReplicaContext context, PartitionLog log) {
@@ -90,17 +90,17 @@ public final class Partition {
         return log;
     }
 
-    /// What its topic counts.
+    /// The meters of the partition's topic.
     public TopicMeters meters() {
         return meters;
     }
 
-    /// Reads from the log. Where it has just moved to another log directory the read is made again
-    /// there.
+    /// Reads from the log. If the replica has just moved to another log directory, the read is
+    /// repeated there.
     ///
-    /// @throws LogFailureException when the log cannot be read
-    /// @throws dev.odradek.base.disk.NotResidentException when the read would have to wait for the
-    ///   move, and the caller must not wait for a disk
+    /// @throws LogFailureException if the log cannot be read
+    /// @throws dev.odradek.base.disk.NotResidentException if the read would have to wait for the
+    ///   move, and the caller must not block on a disk
     public <T extends @Nullable Object> T read(Function<PartitionLog, T> read) {
         PartitionLog used = log;
         try {
@@ -114,7 +114,7 @@ public final class Partition {
         }
     }
 
-    /// The log acts on other settings from now on.
+    /// Applies a new configuration to the log.
     public void reconfigure(LogConfig config) {
         lock.lock();
         try {
@@ -134,7 +134,7 @@ public final class Partition {
         }
     }
 
-    /// Waits while the log is exchanged, unless its directory has failed; the caller holds the
+    /// Waits while the log is being replaced, unless its directory has failed. The caller holds the
     /// lock.
     private void awaitExchange() {
         while (writeLock.isHeldFor(Purpose.EXCHANGE) && log.failure() == null) {
@@ -144,11 +144,11 @@ public final class Partition {
         }
     }
 
-    /// Another log takes the place of this one, with the same records. Nothing is appended
-    /// meanwhile.
+    /// Replaces the log with another one that has the same records. Appends are blocked in the
+    /// meantime.
     ///
-    /// @param swap gives the other one; null when there is none, and all stays
-    /// @return whether there was one
+    /// @param swap returns the new log, or null to keep the current one
+    /// @return whether the log was replaced
     public boolean exchange(Supplier<@Nullable PartitionLog> swap) {
         LoopGuard.checkBlocking("takes a write lock of", topicPartition());
         lock.lock();
@@ -176,14 +176,14 @@ public final class Partition {
             }
         }
         if (other != null) {
-            // All that waited for a flush of the old one is durable.
+            // Everything that was waiting for a flush of the old log is now durable.
             onSettled();
         }
         return other != null;
     }
 
-    /// Releases the write lock, begins the epoch that waited for it, releases the partition's lock,
-    /// and then notifies.
+    /// Releases the write lock, begins any pending leader epoch, releases the partition's lock, and
+    /// then notifies the waiters.
     ///
     /// @param byWrite the waiters that the write has completed
     private void endWriteAndUnlock(Completed byWrite) {
@@ -209,11 +209,12 @@ public final class Partition {
         }
     }
 
-    /// Runs `task` when the write in progress has returned, on the writer's thread. A follower must
-    /// not report its position before: a write of an earlier epoch may still change it.
+    /// Runs `task` on the writer's thread when the write in progress has returned. A follower must
+    /// not report its position before then, because a write from an earlier epoch may still change
+    /// it.
     ///
-    /// @param task does not block or throw
-    /// @return false when no write is in progress, and `task` is not run
+    /// @param task must not block or throw
+    /// @return false if no write is in progress, in which case `task` is not run
     public boolean whenWritten(Runnable task) {
         lock.lock();
         try {
@@ -226,7 +227,7 @@ public final class Partition {
         }
     }
 
-    /// As [#whenWritten], but only if a leader epoch of this broker waits for that write.
+    /// Like [#whenWritten], but only if a leader epoch of this broker is waiting for that write.
     public boolean whenEpochBegins(Runnable task) {
         lock.lock();
         try {
@@ -236,23 +237,23 @@ public final class Partition {
         }
     }
 
-    /// What this broker is to the partition now.
+    /// This broker's current role for the partition.
     public Leadership leadership() {
         return leadership;
     }
 
-    /// Whether this broker leads.
+    /// Whether this broker is the leader.
     public boolean isLed() {
         return leadership instanceof Leadership.Leading;
     }
 
-    /// Whether a reassignment is under way.
+    /// Whether a reassignment is in progress.
     public boolean isReassigning() {
         PartitionRegistration known = decided;
         return known != null && known.isReassigning();
     }
 
-    /// Whether a reassignment is about to make that broker a replica.
+    /// Whether a reassignment is adding a replica on the given broker.
     public boolean isAdding(int brokerId) {
         PartitionRegistration known = decided;
         return known != null
@@ -260,10 +261,10 @@ public final class Partition {
                 && known.addingReplicas().contains(brokerId);
     }
 
-    /// Why a client that believes in `currentLeaderEpoch` cannot be served here; NONE when it can
-    /// (KIP-320).
+    /// Checks that this broker is the leader in the client's epoch, and returns NONE if the client
+    /// can be served (KIP-320).
     ///
-    /// @param currentLeaderEpoch -1 when the client does not say
+    /// @param currentLeaderEpoch -1 if not provided
     public ErrorCode checkLeader(int currentLeaderEpoch) {
         Leadership now = leadership;
         ErrorCode epoch = now.checkEpoch(currentLeaderEpoch);
@@ -275,29 +276,29 @@ public final class Partition {
                 : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
 
-    /// As [#checkLeader], and with `anyReplica` a follower may serve, too.
+    /// Like [#checkLeader], but with `anyReplica` a follower may serve the client too.
     public ErrorCode checkReplica(int currentLeaderEpoch, boolean anyReplica) {
         return anyReplica
                 ? leadership.checkEpoch(currentLeaderEpoch)
                 : checkLeader(currentLeaderEpoch);
     }
 
-    /// Appends one validated batch as the leader, and commits it if nobody else has to have it.
-    /// What coordinators append is counted here, what producers send by [BatchAppender]. It waits
-    /// for the disk, so the owner of an event loop must not call it.
+    /// Appends one validated batch as the leader, and commits it if no other replica needs to have
+    /// it. Appends by coordinators are metered here, those by producers in [BatchAppender]. Blocks
+    /// on the disk, so it must not be called on an event loop.
     ///
-    /// @param batch its base offset and leader epoch are filled in in place; not retained
-    /// @param acksAll whether fewer in-sync replicas than `min.insync.replicas` are a refusal
+    /// @param batch its base offset and leader epoch are set in place; not retained
+    /// @param acksAll whether to reject the batch if the ISR is smaller than `min.insync.replicas`
     public AppendOutcome append(ByteBuf batch, AppendOrigin origin, boolean acksAll) {
         return append(batch, origin, acksAll, ANY_EPOCH, VerificationGuard.NONE, 0);
     }
 
-    /// As [#append(ByteBuf, AppendOrigin, boolean)], and refuses with NOT_LEADER_OR_FOLLOWER when
-    /// the leader epoch is not `leaderEpoch` any more.
+    /// Like [#append(ByteBuf, AppendOrigin, boolean)], but rejects the batch with
+    /// NOT_LEADER_OR_FOLLOWER if the leader epoch is no longer `leaderEpoch`.
     ///
-    /// @param leaderEpoch the epoch in which the writer was told to lead, or [#ANY_EPOCH]
+    /// @param leaderEpoch the epoch in which the writer became leader, or [#ANY_EPOCH]
     /// @param guard from [#startVerification], for the first batch of a transaction
-    /// @param transactionVersion of the coordinator's protocol, for markers; else 0
+    /// @param transactionVersion the coordinator's transaction version for markers; otherwise 0
     public AppendOutcome append(
             ByteBuf batch,
             AppendOrigin origin,
@@ -346,11 +347,11 @@ public final class Partition {
         return outcome;
     }
 
-    /// Why an append is rejected now; null when it is not.
+    /// Returns the reason to reject an append now, or null if it is allowed.
     private @Nullable Rejected checkAppend(boolean acksAll, int leaderEpoch) {
         if (!(leadership instanceof Leadership.Leading leading)) {
             return new Rejected(
-                    ErrorCode.NOT_LEADER_OR_FOLLOWER, topicPartition() + " is not led here");
+                    ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker is not the leader of " + topicPartition());
         }
         if (leaderEpoch != ANY_EPOCH && leaderEpoch != leading.epoch()) {
             return epochOver(leaderEpoch);
@@ -358,11 +359,7 @@ public final class Partition {
         if (acksAll && PartitionLeader.isUnderMinInsync(leading, log)) {
             return new Rejected(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
-                    "%s has %d in-sync replicas, %d are needed"
-                            .formatted(
-                                    topicPartition(),
-                                    leading.isr().size(),
-                                    PartitionLeader.minInsync(leading, log)));
+                    "The ISR of %s has %d replicas, but min.insync.replicas requires %d".formatted(topicPartition(), leading.isr().size(), PartitionLeader.minInsync(leading, log)));
         }
         return null;
     }
@@ -370,13 +367,14 @@ public final class Partition {
     private Rejected epochOver(int epoch) {
         return new Rejected(
                 ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                "epoch %d of %s is over".formatted(epoch, topicPartition()));
+                "Leader epoch %d of %s has ended".formatted(epoch, topicPartition()));
     }
 
-    /// Commits what the leader's append allows, and releases the write lock.
+    /// Advances the high watermark as far as the append allows, and releases the write lock.
     ///
-    /// @param sizeBytes 0 when nothing was appended
-    /// @return whether this broker still leads; no epoch begins during a write, so it is the same
+    /// @param sizeBytes 0 if nothing was appended
+    /// @return whether this broker is still the leader; if so the epoch is unchanged, because no
+    ///   epoch begins during a write
     private boolean endAppend(int sizeBytes) {
         Completed completed = Completed.NOTHING;
         lock.lock();
@@ -395,7 +393,7 @@ public final class Partition {
         }
     }
 
-    /// Begins the verification of a transaction, before its coordinator is asked; as
+    /// Starts the verification of a transaction before its coordinator is queried. See
     /// [PartitionLog#startVerification].
     public VerificationStart startVerification(
             long producerId, short epoch, int sequence, boolean epochBumps) {
@@ -406,18 +404,19 @@ public final class Partition {
                     : new VerificationStart.Refused(
                             new ProducerRefusal(
                                     ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                                    topicPartition() + " is not led here"));
+                                    "This broker is not the leader of " + topicPartition()));
         } finally {
             lock.unlock();
         }
     }
 
-    /// The leader's log end offset without an append in progress; the caller holds the lock.
+    /// Returns the leader's log end offset, excluding any append in progress. The caller holds the
+    /// lock.
     private long leaderEnd() {
         return writeLock.isHeld() ? writeLock.endOffsetBefore() : log.logEndOffset();
     }
 
-    /// Moves the high watermark; the caller holds the lock.
+    /// Advances the high watermark. The caller holds the lock.
     private Completed commit(Leadership.Leading leading) {
         return commitUpTo(leaderEnd(), leading);
     }
@@ -428,42 +427,42 @@ public final class Partition {
         return delayed.onCommit(before, log.offsets(), PartitionLeader.committed(leading, log));
     }
 
-    /// Tells `waiter` once the high watermark has reached `endOffset`, at once when it has already;
-    /// an error when this broker stops leading before.
+    /// Notifies `waiter` when the high watermark reaches `endOffset`, or immediately if it already
+    /// has. The waiter gets an error if this broker loses leadership first.
     ///
-    /// @param endOffset the offset after the last record waited for
+    /// @param endOffset the offset after the last record to wait for
     public void whenCommitted(long endOffset, CommitWaiter waiter) {
         whenCommitted(endOffset, leadership.epoch(), waiter);
     }
 
-    /// As [#whenCommitted(long, CommitWaiter)], and an error when this broker has followed another
-    /// since the append: other records may have those offsets by now.
+    /// Like [#whenCommitted(long, CommitWaiter)], but also fails if this broker has been a follower
+    /// since the append, because other records may now have those offsets.
     ///
-    /// @param leaderEpoch of this partition, read before the append
+    /// @param leaderEpoch the partition's leader epoch, read before the append
     public void whenCommitted(long endOffset, int leaderEpoch, CommitWaiter waiter) {
-        ErrorCode decided = ErrorCode.NONE;
+        ErrorCode result = ErrorCode.NONE;
         lock.lock();
         try {
             if (!(leadership instanceof Leadership.Leading leading)
                     || leaderEpoch < leadsSinceEpoch) {
-                decided = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+                result = ErrorCode.NOT_LEADER_OR_FOLLOWER;
             } else if (log.highWatermark() < endOffset) {
                 delayed.awaitCommit(endOffset, waiter);
                 return;
             } else {
-                decided = PartitionLeader.committed(leading, log);
+                result = PartitionLeader.committed(leading, log);
             }
         } finally {
             lock.unlock();
         }
-        waiter.onDecided(decided);
+        waiter.onDecided(result);
     }
 
-    /// Tells `waiter` once the records below `endOffset`, appended here, are as durable on this
-    /// broker as `flush.messages` asks for; at once when they are.
+    /// Notifies `waiter` when the locally appended records below `endOffset` are as durable on this
+    /// broker as `flush.messages` requires.
     ///
-    /// @param endOffset the offset after the last record waited for
-    /// @return false when there is nothing to wait for, and nobody is told
+    /// @param endOffset the offset after the last record to wait for
+    /// @return false if there is nothing to wait for, in which case `waiter` is not notified
     public boolean whenFlushed(long endOffset, CommitWaiter waiter) {
         if (!log.awaitsFlush(endOffset)) {
             return false;
@@ -481,7 +480,7 @@ public final class Partition {
         return true;
     }
 
-    /// The log has made durable what waited for it, or cannot.
+    /// Called when a pending flush of the log has completed or failed.
     private void onSettled() {
         Completed flushed;
         Completed completed = Completed.NOTHING;
@@ -502,12 +501,12 @@ public final class Partition {
         delayed.tell(completed);
     }
 
-    /// A producer's time is up, and its records are not acknowledged.
+    /// Records that a produce request timed out before its records were acknowledged.
     public void onExpired() {
         context.meters().onExpiredProduce(topicPartition());
     }
 
-    /// Forgets a waiter, which has given up.
+    /// Removes a waiter that is no longer waiting.
     public void forget(CommitWaiter waiter) {
         lock.lock();
         try {
@@ -517,13 +516,13 @@ public final class Partition {
         }
     }
 
-    /// From now on `listener` hears of what is committed, and of changes, until [#unwatch].
+    /// Notifies `listener` of commits and leadership changes until [#unwatch] is called.
     public void watch(PartitionListener listener) {
         delayed.watch(listener, ReadBound.HIGH_WATERMARK);
     }
 
-    /// As [#watch(PartitionListener)], for who reads up to `bound`: at the log's end, of what is
-    /// appended instead of what is committed.
+    /// Like [#watch(PartitionListener)], for a reader up to `bound`. With LOG_END, the listener is
+    /// notified of appends instead of commits.
     public void watch(PartitionListener listener, ReadBound bound) {
         delayed.watch(listener, bound);
     }
@@ -532,11 +531,11 @@ public final class Partition {
         delayed.unwatch(listener);
     }
 
-    /// Takes over what the controller decided about the partition. A decision older than what is
-    /// known is ignored. Does not wait for a write in progress: an epoch of this broker begins when
-    /// that has returned ([#whenEpochBegins]).
+    /// Applies the controller's registration of the partition, unless it is older than the current
+    /// state. Does not wait for a write in progress: a leader epoch of this broker then begins when
+    /// the write returns ([#whenEpochBegins]).
     ///
-    /// @return whether this broker began to lead, or leads in a new epoch
+    /// @return whether this broker became the leader, or began a new epoch as the leader
     public boolean apply(PartitionRegistration registration) {
         Completed completed = Completed.NOTHING;
         boolean begins = false;
@@ -546,7 +545,7 @@ public final class Partition {
             if (isOld(registration, before) || isOlderThanElection(registration)) {
                 return false;
             }
-            decided = registration;
+            this.decided = registration;
             if (registration.leader() != context.brokerId()) {
                 completed =
                         stepDown(
@@ -572,7 +571,8 @@ public final class Partition {
         return begins;
     }
 
-    /// Begins to lead at the log's end; the caller holds the lock, and no write is in progress.
+    /// Begins a leader epoch at the log end offset. The caller holds the lock, and no write is in
+    /// progress.
     private Completed beginEpoch(PartitionRegistration registration) {
         if (!isLed()) {
             leadsSinceEpoch = registration.leaderEpoch();
@@ -583,7 +583,8 @@ public final class Partition {
         return commit(leading);
     }
 
-    /// A leader stays in its old epoch meanwhile, as it would if the metadata had come later.
+    /// Defers a leader epoch until the write in progress returns. A leader stays in its old epoch
+    /// until then, as if the metadata had arrived later.
     private void deferEpoch(PartitionRegistration registration) {
         election = registration;
         if (!isLed()) {
@@ -594,9 +595,9 @@ public final class Partition {
         }
     }
 
-    /// Follows `leaderId` from now on; the caller holds the lock.
+    /// Makes this broker a follower of `leaderId`. The caller holds the lock.
     ///
-    /// @param error for all waiters
+    /// @param error the result for all waiters
     private Completed stepDown(int epoch, int leaderId, ErrorCode error) {
         election = null;
         leader.end();
@@ -609,7 +610,7 @@ public final class Partition {
         return election != null && registration.leaderEpoch() < election.leaderEpoch();
     }
 
-    /// The controller's answers to this leader may be ahead of the metadata log.
+    /// Whether a registration is stale. AlterPartition responses may be ahead of the metadata log.
     private static boolean isOld(PartitionRegistration decided, Leadership before) {
         return decided.leaderEpoch() < before.epoch()
                 || (before instanceof Leadership.Leading same
@@ -617,7 +618,8 @@ public final class Partition {
                         && decided.partitionEpoch() < same.partitionEpoch());
     }
 
-    /// Ends it: the topic is deleted, or its directory is gone. Who waits is told `error`.
+    /// Closes the partition because its topic was deleted or its directory failed. Waiters are
+    /// completed with `error`.
     public void close(ErrorCode error) {
         Completed completed;
         lock.lock();
@@ -630,12 +632,13 @@ public final class Partition {
         delayed.tellChange();
     }
 
-    // --- as the leader ---------------------------------------------------------------------------
+    // --- Leader operations -----------------------------------------------------------------------
 
-    /// A follower has all up to where it fetches from: takes note, which may commit records and
-    /// bring it into the in-sync set. What it has must have been compared by epochs before.
+    /// Records that a follower has all records below its fetch offset, which may advance the high
+    /// watermark or expand the ISR. The caller must already have checked the follower's log for
+    /// divergence.
     ///
-    /// @return why it is refused; NONE when it is not
+    /// @return the error that rejects the fetch, or NONE
     public ErrorCode onFollowerFetch(FollowerFetch fetch) {
         List<CommitWaiter> deleted;
         Completed completed;
@@ -662,8 +665,9 @@ public final class Partition {
         return ErrorCode.NONE;
     }
 
-    /// Looks over the followers, where this broker leads: who has fallen behind, and, as other
-    /// brokers come and go, who may join and who needs no waiting for.
+    /// Checks the followers if this broker is the leader: removes lagging replicas from the ISR
+    /// and, as other brokers start and stop, re-evaluates which may join and which must be waited
+    /// for.
     public void reviewFollowers() {
         if (!(leadership instanceof Leadership.Leading known) || known.replicas().size() == 1) {
             return;
@@ -690,12 +694,13 @@ public final class Partition {
         propose(change);
     }
 
-    /// Who waits for a deletion that is done; the caller holds the lock.
+    /// Removes and returns the waiters whose deletion all replicas have applied. The caller holds
+    /// the lock.
     private List<CommitWaiter> deletedEverywhere() {
         return delayed.awaitsDeletion() ? delayed.onDeletion(leader.lowWatermark(log)) : List.of();
     }
 
-    /// As [#commit(Leadership.Leading)]; what `change` may bring about counts from now on.
+    /// Like [#commit(Leadership.Leading)], after first applying the maximal ISR of `change`.
     private Completed commit(Leadership.Leading leading, @Nullable Change change) {
         if (change == null) {
             return commit(leading);
@@ -704,7 +709,7 @@ public final class Partition {
         return commit(change.leading());
     }
 
-    /// Asks the controller for another in-sync set; without the lock.
+    /// Proposes an ISR change to the controller. Called without the lock.
     private void propose(@Nullable Change change) {
         if (change != null) {
             Proposal proposal = change.proposal();
@@ -726,11 +731,11 @@ public final class Partition {
             if (!(leadership instanceof Leadership.Leading leading)) {
                 return;
             }
-            Leadership.Leading decided = leader.onAnswer(proposal, answer, leading, log);
-            if (decided != null) {
-                leadership = decided;
-                next = answer.error() == ErrorCode.NONE ? leader.expand(decided, log) : null;
-                completed = commit(decided, next);
+            Leadership.Leading updated = leader.onAnswer(proposal, answer, leading, log);
+            if (updated != null) {
+                leadership = updated;
+                next = answer.error() == ErrorCode.NONE ? leader.expand(updated, log) : null;
+                completed = commit(updated, next);
             } else if (leader.isAsked(proposal) && !leader.isOpen()) {
                 next = new Change(proposal, leading);
             }
@@ -741,8 +746,8 @@ public final class Partition {
         propose(next);
     }
 
-    /// The in-sync followers from which a consumer may read at `offset`, the furthest first; empty
-    /// where this broker does not lead.
+    /// Returns the in-sync followers from which a consumer may read at `offset`, by descending log
+    /// end offset. Empty if this broker is not the leader.
     public List<Integer> inSyncFollowersAt(long offset) {
         lock.lock();
         try {
@@ -754,10 +759,10 @@ public final class Partition {
         }
     }
 
-    /// Deletes the records below `offset`, and tells `waiter` once no replica that is alive has
-    /// them. It waits while the log is exchanged, but not for an append.
+    /// Deletes the records below `offset`, and notifies `waiter` once no live replica has them.
+    /// Waits while the log is being replaced, but not for an append.
     ///
-    /// @return an error, of which `waiter` is not told; NONE otherwise
+    /// @return NONE, or an error, in which case `waiter` is not notified
     public ErrorCode deleteRecordsBefore(long offset, CommitWaiter waiter) {
         boolean waits = false;
         lock.lock();
@@ -778,7 +783,7 @@ public final class Partition {
             lock.unlock();
         }
         if (waits) {
-            // Followers that wait for records are told at once.
+            // Wake parked follower fetches, so that they see the new log start offset.
             delayed.tellFollowers();
         } else {
             waiter.onDecided(ErrorCode.NONE);
@@ -786,7 +791,7 @@ public final class Partition {
         return ErrorCode.NONE;
     }
 
-    /// The greatest offset below which no replica that is alive has records, as the leader knows.
+    /// The greatest offset below which no live replica has records, as known to the leader.
     public long lowWatermark() {
         lock.lock();
         try {
@@ -796,15 +801,14 @@ public final class Partition {
         }
     }
 
-    // --- as a follower ---------------------------------------------------------------------------
+    // --- Follower operations ---------------------------------------------------------------------
 
-    /// Changes the log as its follower does, if this broker still follows in `leaderEpoch`. Where
-    /// nobody leads there is nobody to follow. It waits for the disk, so the owner of an event loop
-    /// must not call it.
+    /// Changes the log as a follower, provided that this broker still follows a leader in
+    /// `leaderEpoch`. Blocks on the disk, so it must not be called on an event loop.
     ///
-    /// @param sizeBytes about how much the change brings
-    /// @return null when the epoch is over
-    /// @throws LogFailureException when the log cannot be changed
+    /// @param sizeBytes the approximate number of bytes that the change appends
+    /// @return null if the epoch has ended or has no leader
+    /// @throws LogFailureException if the log cannot be changed
     public <T extends @Nullable Object> @Nullable T follow(
             int leaderEpoch, int sizeBytes, Function<PartitionLog, T> change) {
         LoopGuard.checkBlocking("takes a write lock of", topicPartition());

@@ -13,18 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a broker does as the leader of a partition: it watches its followers, has the controller
-/// change the in-sync set, and moves the high watermark.
+/// The leader logic of a partition: tracks the followers, proposes ISR changes to the controller,
+/// and advances the high watermark.
 ///
 /// ```
-///            a follower has caught up, or is behind for too long
-///   settled -----------------------------------------------------> asked
-///      ^  the controller has decided, or newer metadata has come     |
+///            a follower has caught up, or has lagged for too long
+///   stable ------------------------------------------------------> pending
+///      ^  the controller has decided, or newer metadata has arrived  |
 ///      +-------------------------------------------------------------+
 /// ```
 ///
-/// One change at a time. As long as nobody knows whether the controller has taken a follower in,
-/// the high watermark waits for it, too: it could be elected. Source: KIP-497, KIP-841, KIP-966.
+/// Only one ISR change is pending at a time. While an expansion is pending, the high watermark also
+/// waits for the joining follower, because it may already be electable. Source: KIP-497, KIP-841,
+/// KIP-966.
 @OwnedBy("the partition's lock")
 final class PartitionLeader {
     private static final Logger log = LoggerFactory.getLogger(PartitionLeader.class);
@@ -33,17 +34,17 @@ final class PartitionLeader {
     private final ReplicaContext context;
     private final Followers followers;
     private @Nullable Proposal asked;
-    // Whether the controller has answered in a way that leaves open what holds.
+    // Whether the controller's response left the outcome of the pending proposal undetermined.
     private boolean leftOpen;
-    // The partition epoch of an in-sync set that an answer told before the metadata did, where
-    // replicas outside of it may be eligible still: one left it, or there were too few to commit.
-    // `min.insync.replicas` may have been raised before, of which this broker does not know either:
-    // nothing is committed without them until the metadata is there.
+    // The partition epoch of an ISR that a response reported ahead of the metadata, if replicas
+    // outside that ISR may still be eligible leaders: one has just left it, or it was too small to
+    // commit. `min.insync.replicas` may also have been raised without this broker knowing yet, so
+    // nothing is committed until the metadata reaches this epoch.
     private int toldAhead = NONE;
 
-    /// A change to ask for.
+    /// An ISR change to propose.
     ///
-    /// @param leading what holds until the answer
+    /// @param leading the leadership state until the response arrives
     record Change(Proposal proposal, Leading leading) {}
 
     PartitionLeader(ReplicaContext context) {
@@ -51,9 +52,9 @@ final class PartitionLeader {
         this.followers = new Followers(context);
     }
 
-    /// A leader epoch begins.
+    /// Begins a leader epoch.
     ///
-    /// @param startOffset the log's end
+    /// @param startOffset the log end offset
     Leading begin(PartitionRegistration decided, long startOffset) {
         asked = null;
         toldAhead = NONE;
@@ -70,9 +71,9 @@ final class PartitionLeader {
         return leading;
     }
 
-    /// The controller has changed the partition, and left the leader.
+    /// Applies a partition change that keeps the leader epoch.
     Leading adapt(PartitionRegistration decided, Leading before) {
-        // Metadata that tells what an answer told before says nothing of what was asked since.
+        // Metadata that only repeats an earlier response says nothing about a later proposal.
         if (decided.partitionEpoch() > before.partitionEpoch()) {
             asked = null;
         }
@@ -103,18 +104,18 @@ final class PartitionLeader {
         followers.end();
     }
 
-    /// The log is about to grow.
+    /// Records that the log is growing beyond `leaderEnd`.
     void onAppend(long leaderEnd) {
         followers.onAppend(leaderEnd);
     }
 
-    /// Takes note of what a follower has.
+    /// Records a follower's fetch position.
     ///
-    /// @return why it is refused; NONE when it is not
+    /// @return the error that rejects the fetch, or NONE
     ErrorCode onFetch(FollowerFetch fetch, PartitionLog records) {
         FollowerProgress follower = followers.get(fetch.replicaId());
         if (follower == null) {
-            // It may know of a reassignment of which this broker does not know yet.
+            // The follower may know of a reassignment that this broker has not seen yet.
             return fetch.currentLeaderEpoch() >= 0
                     ? ErrorCode.UNKNOWN_LEADER_EPOCH
                     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -130,11 +131,12 @@ final class PartitionLeader {
         return ErrorCode.NONE;
     }
 
-    /// Moves the high watermark to what all have who must, as far as this broker's copy is as
-    /// durable as is asked for. With fewer in-sync replicas than are needed nothing is committed
-    /// (KIP-966).
+    /// Advances the high watermark to the offset that all required replicas have, limited by the
+    /// flush requirements of the leader's own copy. Nothing is committed while the ISR is below
+    /// `min.insync.replicas` (KIP-966).
     ///
-    /// @param leaderEnd the log's end without an append in progress, which may yet owe a flush
+    /// @param leaderEnd the log end offset excluding any append in progress, which may still
+    ///   require a flush
     void commit(Leading leading, PartitionLog records, long leaderEnd) {
         if (toldAhead == NONE && !isUnderMinInsync(leading, records)) {
             long settled = Math.min(records.settledOffset(), leaderEnd);
@@ -142,19 +144,20 @@ final class PartitionLeader {
         }
     }
 
-    /// The greatest offset below which no replica that is alive has records.
+    /// Returns the greatest offset below which no live replica has records.
     long lowWatermark(PartitionLog records) {
         return followers.commonStart(records.logStartOffset());
     }
 
-    /// The in-sync followers from which a consumer may read at `offset`, the furthest first.
+    /// Returns the in-sync followers from which a consumer may read at `offset`, by descending log
+    /// end offset.
     List<Integer> holding(Leading leading, long offset) {
         return followers.holding(leading, offset);
     }
 
-    /// Whether followers have caught up that are not in sync yet.
+    /// Returns an ISR expansion for the followers that have caught up.
     ///
-    /// @return null when there is nothing to ask, or an answer is awaited
+    /// @return null if there are none, or a proposal is pending
     @Nullable Change expand(Leading leading, PartitionLog records) {
         if (asked != null || leading.isr().size() == leading.replicas().size()) {
             return null;
@@ -165,18 +168,15 @@ final class PartitionLeader {
             return null;
         }
         log.debug(
-                "{}: in-sync replicas {} are to become {}",
-                records.topicPartition(),
-                leading.isr(),
-                expanded);
+                "Expanding ISR from {} to {} for partition {}", leading.isr(), expanded, records.topicPartition());
         return change(
                 leading.with(leading.partitionEpoch(), leading.isr(), expanded), expanded, records);
     }
 
-    /// Whether in-sync followers are behind for too long; or an earlier question is still open, and
-    /// is to be asked again.
+    /// Returns an ISR shrink for the followers that have lagged for too long, or a retry of a
+    /// proposal with an undetermined outcome; null if there is neither.
     ///
-    /// @param leaderEnd the log's end as of the last [#onAppend]
+    /// @param leaderEnd the log end offset as of the last [#onAppend]
     @Nullable Change shrink(Leading leading, PartitionLog records, long leaderEnd) {
         if (asked != null) {
             boolean again = leftOpen;
@@ -188,14 +188,7 @@ final class PartitionLeader {
             return null;
         }
         log.debug(
-                "{}: in-sync replicas {} are to become {}; the log ends at {}, high watermark {},"
-                        + " followers: {}",
-                records.topicPartition(),
-                leading.isr(),
-                shrunk,
-                leaderEnd,
-                records.highWatermark(),
-                followers);
+                "Shrinking ISR from {} to {} for partition {}. Log end offset: {}, high" + " watermark: {}, followers: {}", leading.isr(), shrunk, records.topicPartition(), leaderEnd, records.highWatermark(), followers);
         return change(leading, shrunk, records);
     }
 
@@ -213,11 +206,11 @@ final class PartitionLeader {
         return new Change(proposal, leading);
     }
 
-    /// The controller has answered.
+    /// Applies the controller's response to a proposal.
     ///
-    /// @param records of this replica
-    /// @return what holds now; null when the answer is of no interest any more, or to be asked for
-    ///   again by [#isAsked]
+    /// @param records the log of this replica
+    /// @return the new leadership state; null if the response is obsolete, or if the proposal is
+    ///   still pending ([#isAsked]) and must be retried
     @Nullable Leading onAnswer(
             Proposal proposal, Answer answer, Leading leading, PartitionLog records) {
         if (!isAsked(proposal)) {
@@ -237,13 +230,14 @@ final class PartitionLeader {
                 }
                 return leading.with(answer.partitionEpoch(), answer.isr(), answer.isr());
             }
-            // The controller says that the partition is as this broker knows it, and so that no
-            // controller has taken the change over or will.
+            // These errors confirm that the partition state is unchanged, so no controller has
+            // applied the change or ever will.
             case INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED -> {
                 asked = null;
                 return leading.with(leading.partitionEpoch(), leading.isr(), leading.isr());
             }
-            // It has other news of the partition, or this is its old leader: metadata will tell.
+            // The controller has a different partition state, or this broker is no longer the
+            // leader. The metadata will resolve it.
             case UNKNOWN_TOPIC_OR_PARTITION,
                     UNKNOWN_TOPIC_ID,
                     FENCED_LEADER_EPOCH,
@@ -259,13 +253,13 @@ final class PartitionLeader {
         }
     }
 
-    /// Whether an answer to that very proposal is awaited.
-    @SuppressWarnings("ReferenceEquality") // a later one may ask for the same
+    /// Whether this exact proposal is pending.
+    @SuppressWarnings("ReferenceEquality") // A later proposal may be equal.
     boolean isAsked(Proposal proposal) {
         return asked == proposal;
     }
 
-    /// Whether the controller has yet to say something that settles it.
+    /// Whether the last response left the outcome of the pending proposal undetermined.
     boolean isOpen() {
         return leftOpen;
     }
@@ -278,7 +272,7 @@ final class PartitionLeader {
         return leading.isr().size() < minInsync(leading, records);
     }
 
-    /// What a waiter is told whose records are below the high watermark.
+    /// Returns the result for a waiter whose records are below the high watermark.
     static ErrorCode committed(Leading leading, PartitionLog records) {
         return leading.maximalIsr().size() < minInsync(leading, records)
                 ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND

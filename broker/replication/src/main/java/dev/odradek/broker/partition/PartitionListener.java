@@ -1,13 +1,14 @@
 package dev.odradek.broker.partition;
 
-/// Someone who waits for a partition to grow or to change hands. Called by whichever thread made
-/// the progress, with no lock held; it must not block.
+/// Notified when a partition has more data or changes leadership. Called by the thread that made
+/// the change, with no lock held; must not block.
 public interface PartitionListener {
-    /// More can be read.
+    /// Called when more data can be read.
     ///
-    /// @param sizeBytes about how much more
+    /// @param sizeBytes the approximate amount
     void onProgress(int sizeBytes);
 
-    /// The partition is led elsewhere, or gone: whoever waits should look again.
+    /// Called when the partition's leadership has changed or it was removed. The listener should
+    /// read it again.
     void onChange();
 }

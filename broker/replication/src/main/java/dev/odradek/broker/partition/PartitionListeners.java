@@ -3,7 +3,7 @@ package dev.odradek.broker.partition;
 import dev.odradek.base.check.OwnedBy;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Who watches a partition. An append where nobody watches costs one volatile read.
+/// The listeners of a partition. Without listeners, an append costs one volatile read.
 @OwnedBy("any thread")
 final class PartitionListeners {
     private final CopyOnWriteArrayList<PartitionListener> listeners = new CopyOnWriteArrayList<>();

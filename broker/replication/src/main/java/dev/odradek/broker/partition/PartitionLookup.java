@@ -3,21 +3,21 @@ package dev.odradek.broker.partition;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 
-/// Finds the partition that a client means, by the cluster's metadata as this broker knows it.
+/// Looks up a partition for a client request, using this broker's metadata.
 public interface PartitionLookup {
-    /// What there is.
+    /// The result of a lookup.
     sealed interface Result {}
 
-    /// This broker has a replica, leading or not.
+    /// This broker hosts a replica, as leader or follower.
     record Found(Partition partition) implements Result {}
 
-    /// It has none.
+    /// This broker hosts no usable replica.
     ///
     /// @param error UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, NOT_LEADER_OR_FOLLOWER or
     ///   KAFKA_STORAGE_ERROR
     record NotHere(ErrorCode error) implements Result {}
 
-    /// @param topicId counts if `byTopicId`
-    /// @param topic counts otherwise
+    /// @param topicId used if `byTopicId` is true
+    /// @param topic used otherwise
     Result find(Uuid topicId, String topic, int partition, boolean byTopicId);
 }

@@ -6,13 +6,13 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions with a replica on this broker. Read by all; changed by whoever applies the
-/// cluster's metadata.
+/// The partitions with a replica on this broker. Read on any thread; modified by the thread that
+/// applies metadata.
 @OwnedBy("the metadata publisher")
 public final class Partitions {
     private final ConcurrentHashMap<TopicPartition, Partition> hosted = new ConcurrentHashMap<>();
 
-    /// @return null when this broker has no replica of it
+    /// @return null if this broker has no replica of the partition
     public @Nullable Partition get(TopicPartition topicPartition) {
         return hosted.get(topicPartition);
     }

@@ -3,12 +3,12 @@ package dev.odradek.broker.partition;
 import dev.odradek.base.time.Clock;
 import java.util.function.LongSupplier;
 
-/// What the partitions of a node share: who they are, what they know of others, whom they ask.
+/// The dependencies shared by all partitions of a node.
 ///
-/// @param brokerId of this node
-/// @param clock its monotonic time says how far a follower is behind
-/// @param lagMsMax a follower that is behind for longer is out of sync (`replica.lag.time.max.ms`)
-/// @param meters what they count
+/// @param brokerId the ID of this node
+/// @param clock its monotonic time measures follower lag
+/// @param lagMsMax a follower that lags for longer is out of sync (`replica.lag.time.max.ms`)
+/// @param meters the broker-wide meters
 public record ReplicaContext(
         int brokerId,
         Clock clock,
@@ -25,7 +25,7 @@ public record ReplicaContext(
         this(brokerId, clock, brokers, proposals, lagMsMax, new BrokerMeters(clock));
     }
 
-    /// A node without others: no follower is ever taken into the in-sync set.
+    /// Returns the context of a single-node cluster, in which no follower ever joins the ISR.
     public static ReplicaContext alone(int brokerId, Clock clock) {
         return new ReplicaContext(
                 brokerId, clock, BrokerStates.NONE, (_, _) -> {}, () -> Long.MAX_VALUE);

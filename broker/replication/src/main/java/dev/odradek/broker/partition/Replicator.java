@@ -2,19 +2,19 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.wire.TopicPartition;
 
-/// Copies partitions from their leaders. Called by whoever applies the cluster's metadata.
+/// Replicates partitions from their leaders. Called by the thread that applies metadata.
 public interface Replicator {
-    /// The partition's leader may be another: copies from it from the next [#apply] on, or from
-    /// nobody where this broker leads or nobody does.
+    /// Reports that the partition's leader may have changed. After the next [#apply], the partition
+    /// is fetched from its current leader, unless that is this broker or there is none.
     void follow(Partition partition);
 
-    /// The partition is not hosted any more.
+    /// Stops replicating a partition that is no longer hosted.
     void leave(TopicPartition id);
 
-    /// All changes of a metadata image were told.
+    /// Applies the changes reported for one metadata image.
     void apply();
 
-    /// A node without others.
+    /// A replicator that does nothing, for a single-node cluster.
     Replicator NONE =
             new Replicator() {
                 @Override

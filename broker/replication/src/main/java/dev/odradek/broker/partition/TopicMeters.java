@@ -5,11 +5,11 @@ import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the traffic of a topic on this broker. All partitions of the topic share it, so that who
-/// has a partition at hand looks nothing up. A meter is made with its first event, as Kafka's MBean
-/// is: most topics of many have none.
+/// The traffic meters of a topic on this broker. All partitions of the topic share one instance, so
+/// recording needs no lookup. As with Kafka's MBeans, a meter is created on its first event,
+/// because with many topics most have no traffic.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class TopicMeters {
     private static final int KINDS = Traffic.values().length;
 
@@ -20,33 +20,33 @@ public final class TopicMeters {
         this.broker = broker;
     }
 
-    /// What all topics count together.
+    /// The broker-wide meters.
     public BrokerMeters broker() {
         return broker;
     }
 
-    /// Counts it for the topic and for all.
+    /// Records events for the topic and for the broker.
     ///
-    /// @param nowNanos by the clock's [dev.odradek.base.time.Clock#nanoTime()]
+    /// @param nowNanos the current [dev.odradek.base.time.Clock#nanoTime()]
     public void mark(Traffic kind, long events, long nowNanos) {
         Meter known = find(kind);
         (known == null ? make(kind) : known).mark(events, nowNanos);
         broker.mark(kind, events, nowNanos);
     }
 
-    /// As [#mark], for callers that do not know the time.
+    /// Like [#mark], for callers that do not have the current time.
     public void markNow(Traffic kind, long events) {
         mark(kind, events, broker.nanoTime());
     }
 
-    /// A partition has taken records.
+    /// Records an append to a partition.
     public void taken(long records, int sizeBytes, long nowNanos) {
         mark(Traffic.PRODUCE_REQUESTS, 1, nowNanos);
         mark(Traffic.MESSAGES_IN, records, nowNanos);
         mark(Traffic.BYTES_IN, sizeBytes, nowNanos);
     }
 
-    /// A partition has refused a batch.
+    /// Records a rejected batch.
     public void refused(ErrorCode error, int sizeBytes, long nowNanos) {
         mark(Traffic.PRODUCE_REQUESTS, 1, nowNanos);
         if (error == ErrorCode.MESSAGE_TOO_LARGE) {
@@ -57,7 +57,8 @@ public final class TopicMeters {
         }
     }
 
-    /// What Kafka does not call a failure of the broker. Source: ReplicaManager.appendToLocalLog.
+    /// Whether Kafka excludes the error from failed produce requests. Source:
+    /// ReplicaManager.appendToLocalLog.
     private static boolean isExpected(ErrorCode error) {
         return switch (error) {
             case UNKNOWN_TOPIC_OR_PARTITION,
@@ -72,7 +73,7 @@ public final class TopicMeters {
         };
     }
 
-    /// @return null when there was no such traffic
+    /// @return null if there has been no traffic of this kind
     public @Nullable Meter find(Traffic kind) {
         AtomicReferenceArray<@Nullable Meter> known = meters;
         return known == null ? null : known.get(kind.ordinal());
@@ -92,8 +93,8 @@ public final class TopicMeters {
         return meter;
     }
 
-    /// No partition of the topic is led here any more: what only leaders count is of no interest,
-    /// and would be taken for news (KAFKA-8392).
+    /// Removes the leader-only meters when this broker no longer leads any partition of the topic,
+    /// so that stale values are not reported (KAFKA-8392).
     synchronized void leadNone() {
         AtomicReferenceArray<@Nullable Meter> known = meters;
         if (known != null) {

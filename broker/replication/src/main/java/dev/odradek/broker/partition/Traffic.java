@@ -1,13 +1,13 @@
 package dev.odradek.broker.partition;
 
-/// What is counted of the traffic of topics, under the names of Kafka's `BrokerTopicMetrics`.
+/// The kinds of topic traffic, with the names of Kafka's `BrokerTopicMetrics`.
 public enum Traffic {
     MESSAGES_IN("MessagesInPerSec", "messages", Scope.LEADER),
     BYTES_IN("BytesInPerSec", "bytes", Scope.LEADER),
     BYTES_REJECTED("BytesRejectedPerSec", "bytes", Scope.LEADER),
     PRODUCE_REQUESTS("TotalProduceRequestsPerSec", Scope.LEADER),
     FAILED_PRODUCE_REQUESTS("FailedProduceRequestsPerSec", Scope.LEADER),
-    /// Records that were compressed anew, since the topic wants another codec.
+    /// Records that were recompressed because the topic requires another codec.
     PRODUCE_CONVERSIONS("ProduceMessageConversionsPerSec", Scope.LEADER),
     BYTES_OUT("BytesOutPerSec", "bytes", Scope.REPLICA),
     FETCH_REQUESTS("TotalFetchRequestsPerSec", Scope.REPLICA),
@@ -25,17 +25,18 @@ public enum Traffic {
     WRONG_CRC("InvalidMessageCrcRecordsPerSec", Scope.BROKER),
     WRONG_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", Scope.BROKER),
 
-    // Always 0: records are neither converted for old consumers, nor mixed in one batch.
+    // Always 0: records are never down-converted for old consumers, and a batch never mixes
+    // formats.
     FETCH_CONVERSIONS("FetchMessageConversionsPerSec", Scope.BROKER),
     WRONG_MAGIC("InvalidMagicNumberRecordsPerSec", Scope.BROKER);
 
-    /// Of what it is counted, beside of all topics together.
+    /// The granularity at which traffic is counted, in addition to the broker-wide total.
     public enum Scope {
-        /// Of each topic with partitions that are led here.
+        /// Per topic of which this broker leads a partition.
         LEADER,
-        /// Of each topic with replicas here.
+        /// Per topic with a replica on this broker.
         REPLICA,
-        /// Of all topics together only.
+        /// Broker-wide only.
         BROKER
     }
 
@@ -53,7 +54,7 @@ public enum Traffic {
         this.scope = scope;
     }
 
-    /// The value of `name` in the names of its MBeans.
+    /// The value of the `name` key in the MBean names.
     public String metric() {
         return metric;
     }

@@ -2,22 +2,22 @@ package dev.odradek.broker.partition;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// How many requests wait for something to happen to partitions: Kafka's purgatory.
+/// Counts the delayed requests that wait on partitions, the equivalent of a Kafka purgatory.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class WaitingRequests {
     private final LongAdder requests = new LongAdder();
     private final LongAdder partitions = new LongAdder();
 
-    /// One more begins to wait.
+    /// Records that a request has started waiting.
     ///
-    /// @param watched how many partitions it waits for
+    /// @param watched the number of partitions that it waits for
     public void begin(int watched) {
         requests.increment();
         partitions.add(watched);
     }
 
-    /// One waits no longer; as [#begin].
+    /// Records that a request has stopped waiting. Takes the same argument as [#begin].
     public void end(int watched) {
         requests.decrement();
         partitions.add(-watched);
@@ -27,7 +27,7 @@ public final class WaitingRequests {
         return requests.intValue();
     }
 
-    /// Each as often as it is waited for.
+    /// The number of watched partitions, counted once per waiting request.
     public int partitions() {
         return partitions.intValue();
     }

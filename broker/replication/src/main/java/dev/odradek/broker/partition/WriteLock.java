@@ -7,11 +7,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/// The right to change a partition's log, held during I/O by one thread at a time.
+/// Exclusive permission to change a partition's log, held during I/O by one thread at a time.
 ///
-/// It is state under the partition's lock, not a second lock: a writer checks the leadership and
-/// acquires it in one step, and a change of leadership sees whether a write is in progress and
-/// sends waiting writers away. Every method is called with the partition's lock held.
+/// It is state guarded by the partition's lock, not a second lock. A writer checks the leadership
+/// and acquires it in one step, and a leadership change sees whether a write is in progress and
+/// fails the waiting writers. Every method is called with the partition's lock held.
 @OwnedBy("the partition's lock")
 final class WriteLock {
     private final Lock partitionLock;
@@ -40,9 +40,9 @@ final class WriteLock {
         return heldFor == purpose;
     }
 
-    /// Acquires it, which must be free.
+    /// Acquires the write lock, which must be free.
     ///
-    /// @param logEndOffset before the write
+    /// @param logEndOffset the log end offset before the write
     void acquire(Purpose purpose, long logEndOffset) {
         heldFor = purpose;
         endOffsetBefore = logEndOffset;
@@ -53,7 +53,7 @@ final class WriteLock {
         return endOffsetBefore;
     }
 
-    /// @return the tasks that waited for this, to be run without the partition's lock
+    /// @return the tasks that waited for the release, to be run without the partition's lock
     List<Runnable> release() {
         heldFor = null;
         wakeWaiters();
@@ -71,7 +71,7 @@ final class WriteLock {
     }
 
     /// Waits, without the partition's lock, until the write ends or [#wakeWaiters] is called.
-    @SuppressWarnings("WaitNotInLoop") // each caller has a loop with its own condition
+    @SuppressWarnings("WaitNotInLoop") // Each caller has a loop with its own condition.
     void await() {
         if (changed == null) {
             changed = partitionLock.newCondition();

@@ -1,8 +1,9 @@
-/// A partition as this broker hosts it: who leads, what is committed, and who waits for either.
+/// A partition as hosted by this broker: its leadership, its high watermark, and the requests that
+/// wait for either.
 ///
-/// Threads: each partition has a lock, held for an append or a change of leadership and never
-/// across a callback; what readers need is one volatile record. Lock order: the partition's lock,
-/// then the log's.
+/// Threads: each partition has a lock that is held during an append or a leadership change, and
+/// never across a callback. Readers need only one volatile record. Lock order: the partition's
+/// lock, then the log's.
 @NullMarked
 package dev.odradek.broker.partition;
 

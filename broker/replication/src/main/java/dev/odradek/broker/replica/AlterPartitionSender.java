@@ -17,13 +17,13 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries the proposals of all partitions to the controller: one request at a time, with all that
-/// has come meanwhile. Source: KIP-497.
+/// Sends the ISR proposals of all partitions to the controller. One request is in flight at a time,
+/// and it batches all pending proposals. Source: KIP-497.
 @OwnedBy("its queue")
 public final class AlterPartitionSender implements IsrProposals {
     private static final Logger log = LoggerFactory.getLogger(AlterPartitionSender.class);
 
-    /// After an error, as Kafka's AlterPartitionManager.
+    /// The backoff after an error, as in Kafka's AlterPartitionManager.
     private static final long RETRY_MS = 50;
 
     private static final long RETRY_MS_MAX = 500;
@@ -38,10 +38,10 @@ public final class AlterPartitionSender implements IsrProposals {
     // Only the first of consecutive rejections is logged.
     private boolean isRejected;
 
-    /// The way to the active controller.
+    /// Sends AlterPartition requests to the active controller.
     @FunctionalInterface
     public interface Controller {
-        /// @param answer gets exactly one response, on any thread
+        /// @param answer receives exactly one response, on any thread
         void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> answer);
     }
 
@@ -60,7 +60,7 @@ public final class AlterPartitionSender implements IsrProposals {
     @Override
     public void propose(Proposal proposal, Consumer<Answer> decided) {
         run(() -> {
-            // A partition has one question at a time: an earlier one is of no interest any more.
+            // A partition has one proposal at a time, so this supersedes any earlier one.
             waiting.put(
                     new Place(proposal.topicId(), proposal.partition()),
                     new Waiting(proposal, decided));
@@ -70,7 +70,7 @@ public final class AlterPartitionSender implements IsrProposals {
 
     private void run(Runnable task) {
         if (!queue.tryExecute(task)) {
-            log.debug("The node stops; in-sync sets are changed no more");
+            log.debug("Skipping ISR update because the node is shutting down");
         }
     }
 
@@ -119,7 +119,7 @@ public final class AlterPartitionSender implements IsrProposals {
         ErrorCode error = ErrorCode.of(response.errorCode());
         boolean failed = error != ErrorCode.NONE;
         if (failed && !isRejected) {
-            log.warn("The controller changes no in-sync sets for now: {}", error);
+            log.warn("AlterPartition request failed with {}; ISR updates are delayed and will be" + " retried", error);
         }
         isRejected = failed;
         if (!failed) {
@@ -135,7 +135,7 @@ public final class AlterPartitionSender implements IsrProposals {
                 }
             }
         }
-        // What was not answered is asked for again, and after any refusal not at once.
+        // Proposals without a result are resent, with a backoff after any error.
         boolean refused =
                 failed
                         || response.topics().stream()

@@ -11,25 +11,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The log directories in which a fetcher waits for appends or flushes. The leader must not be told
-/// a position before those have ended.
+/// The log directories in which a fetcher is waiting for appends or flushes. A position must not be
+/// reported to the leader until they have finished.
 ///
 /// The next fetch normally waits for them, so the fetch session does not change on healthy disks.
-/// If a directory takes longer than [#PATIENCE_MS], all its partitions are left out until it is
+/// If a directory takes longer than [#PATIENCE_MS], all its partitions are excluded until it is
 /// done, and the other directories continue. A stalled directory therefore holds only the responses
 /// that were in flight.
-@OwnedBy("the fetcher's loop")
+@OwnedBy("the fetcher's event loop")
 final class BusyDirectories {
     static final int PATIENCE_MS = 10;
 
     private final TaskQueue loop;
     private final Fetcher fetcher;
     private final Map<WriteLane, Directory> busy = new LinkedHashMap<>();
-    // Whether a partition of a late directory may still be among those that are fetched.
+    // Whether a partition of a late directory may still be included in fetches.
     private boolean needsReview;
 
     interface Fetcher {
-        /// Does not fetch the partition until [#putBack].
+        /// Excludes the partition from fetches until [#putBack] is called.
         void leaveOut(FollowedPartition partition);
 
         void putBack(FollowedPartition partition);
@@ -50,12 +50,12 @@ final class BusyDirectories {
         return directory;
     }
 
-    /// A partition has been added to those that are fetched.
+    /// Called when a partition has been added to the fetched set.
     void onArrival() {
         needsReview = true;
     }
 
-    /// Leaves out the partitions of late directories, if that lets others continue.
+    /// Excludes the partitions of late directories, if that lets other partitions continue.
     ///
     /// @return false if the next fetch must wait
     boolean prepareFetch(Collection<FollowedPartition> partitions) {
@@ -106,7 +106,8 @@ final class BusyDirectories {
             return lane;
         }
 
-        /// An operation does not end at once. The fast path never gets here, and sets no timer.
+        /// Called when an operation does not finish immediately. The fast path never gets here, so
+        /// it sets no timer.
         void delayed() {
             if (patience == null) {
                 patience = loop.schedule(PATIENCE_MS, this::onLate);
@@ -119,7 +120,7 @@ final class BusyDirectories {
             fetcher.fetch();
         }
 
-        /// An operation has ended.
+        /// Called when an operation has finished.
         void end() {
             if (--operations > 0) {
                 return;

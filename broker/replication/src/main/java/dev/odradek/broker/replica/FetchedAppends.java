@@ -13,20 +13,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Appends the records of fetch responses, with one write for each response and log directory.
-@OwnedBy("the fetcher's loop; a write's entries belong to its thread while it runs")
+/// Appends the records of fetch responses, with one write per response and log directory.
+@OwnedBy("the fetcher's event loop; a write's entries are owned by its thread while it runs")
 final class FetchedAppends {
     private final TaskQueue loop;
     private final BusyDirectories directories;
     private final Fetcher fetcher;
     private final Map<WriteLane, DirectoryWrite> gathered = new LinkedHashMap<>();
 
-    /// Is notified on the loop. None of the methods throws.
+    /// Callbacks that run on the event loop and must not throw.
     interface Fetcher {
-        /// The append has ended. Its records are valid until this returns.
+        /// Called when an append has finished. Its records are valid until this method returns.
         void onAppended(Append append);
 
-        /// The directory had no room for the append, which has not run.
+        /// Called when the directory's write queue had no room for the append, which did not run.
         void onRejected(FollowedPartition partition);
 
         /// Sends the next fetch if one is due.
@@ -38,9 +38,10 @@ final class FetchedAppends {
         final FollowedPartition partition;
         final PartitionData data;
         final ByteBuf records;
-        // Whether it responds to an earlier position, so that only the leader's offsets count.
+        // Whether the response is for an earlier position, in which case only the leader's offsets
+        // apply.
         final boolean isLate;
-        // Null when the epoch is over, or after a failure.
+        // Null if the leader epoch has ended or the append failed.
         @Nullable AppendOutcome outcome;
         @Nullable Throwable failure;
 
@@ -66,7 +67,8 @@ final class FetchedAppends {
         this.fetcher = fetcher;
     }
 
-    /// Adds an append to the next [#submit], and retains its records. Its partition has no other.
+    /// Adds an append to the next [#submit], and retains its records. Its partition must have no
+    /// other append in progress.
     void add(Append append) {
         FollowedPartition partition = append.partition;
         DirectoryWrite write =
@@ -78,7 +80,7 @@ final class FetchedAppends {
         write.sizeBytes += append.records.readableBytes();
     }
 
-    /// Starts the appends that were added. They may end before this returns.
+    /// Starts the added appends. They may finish before this method returns.
     void submit() {
         if (!gathered.isEmpty()) {
             List<DirectoryWrite> writes = List.copyOf(gathered.values());

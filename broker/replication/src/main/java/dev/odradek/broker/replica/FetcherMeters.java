@@ -4,13 +4,11 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.time.Clock;
 
-/// What one fetcher counts.
+/// The meters of one replica fetcher. Thread-safe.
 ///
-/// Threads: any.
-///
-/// @param name that of Kafka's fetcher threads, by which its metrics call them
-/// @param leader where the broker listens that it fetches from
-/// @param bytes of records
+/// @param name the fetcher's name in metrics, in the format of Kafka's fetcher thread names
+/// @param leader the address of the broker that it fetches from
+/// @param bytes record bytes fetched
 public record FetcherMeters(String name, PeerAddress leader, Meter requests, Meter bytes) {
     FetcherMeters(String name, PeerAddress leader, Clock clock) {
         this(name, leader, new Meter("requests", clock), new Meter("bytes", clock));

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// How this broker copies partitions, from their leaders and between its log directories.
+/// Registers the metrics of replication from leaders and of replica moves between log directories.
 public final class FetcherMetrics {
     private static final String STATS =
             "kafka.server:type=FetcherStats,name=%s,clientId=*,brokerHost=*,brokerPort=*";
 
-    /// Kafka's names of both kinds of fetchers.
+    /// Kafka's MBean names for the two kinds of fetchers.
     private static final String LEADERS =
             "kafka.server:type=ReplicaFetcherManager,name=%s,clientId=Replica";
 
@@ -39,7 +39,7 @@ public final class FetcherMetrics {
         metrics.gauge(
                 LEADERS.formatted("FailedPartitionsCount"),
                 () -> (int) fetchers.lags().filter(FollowerLag::hasFailed).count());
-        // A fetcher has no thread that could end before it.
+        // Always 0, because a fetcher has no thread of its own.
         metrics.gauge(LEADERS.formatted("DeadThreadCount"), () -> 0);
         metrics.addAll(
                 "kafka.server:type=FetcherLagMetrics,name=ConsumerLag,clientId=*,topic=*,partition=*",
@@ -47,7 +47,7 @@ public final class FetcherMetrics {
         addStats(metrics, "RequestsPerSec", fetchers, FetcherMeters::requests);
         addStats(metrics, "BytesPerSec", fetchers, FetcherMeters::bytes);
 
-        // Nobody fetches for a move: it reads the log.
+        // A replica move reads the log directly and sends no fetches.
         metrics.gauge(DIRECTORIES.formatted("MaxLag"), () -> logs.moves().lagMax());
         metrics.gauge(DIRECTORIES.formatted("MinFetchRate"), () -> 0.0);
         metrics.gauge(DIRECTORIES.formatted("FailedPartitionsCount"), () -> 0);

@@ -2,17 +2,17 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.base.retry.ExponentialBackoff;
 
-/// How this broker fetches as a follower.
+/// The settings of this broker's replica fetchers.
 ///
-/// @param brokerId of this node
-/// @param fetchers connections to each leader at first (`num.replica.fetchers`)
+/// @param brokerId the ID of this node
+/// @param fetchers the initial number of connections to each leader (`num.replica.fetchers`)
 /// @param waitMsMax how long a leader may wait for records (`replica.fetch.wait.max.ms`)
-/// @param bytesMin what it waits for (`replica.fetch.min.bytes`)
-/// @param answerBytesMax of one answer (`replica.fetch.response.max.bytes`)
-/// @param partitionBytesMax of one partition in it (`replica.fetch.max.bytes`)
-/// @param backoffMsMax the longest pause after failures; the first ones are shorter
+/// @param bytesMin the number of bytes that the leader waits for (`replica.fetch.min.bytes`)
+/// @param answerBytesMax the size limit of a response (`replica.fetch.response.max.bytes`)
+/// @param partitionBytesMax the size limit per partition (`replica.fetch.max.bytes`)
+/// @param backoffMsMax the maximum backoff after failures; it starts shorter
 ///   (`replica.fetch.backoff.ms`)
-/// @param timeoutMs how long to wait for an answer (`replica.socket.timeout.ms`)
+/// @param timeoutMs the request timeout (`replica.socket.timeout.ms`)
 public record FetcherSettings(
         int brokerId,
         int fetchers,
@@ -24,7 +24,7 @@ public record FetcherSettings(
         int timeoutMs) {
     private static final int FIRST_PAUSE_MS = 20;
 
-    /// How long to pause after one more failure: longer each time.
+    /// Returns the exponential backoff after another failure.
     long pauseMs(int failuresBefore) {
         return ExponentialBackoff.delayMs(FIRST_PAUSE_MS, failuresBefore, backoffMsMax);
     }

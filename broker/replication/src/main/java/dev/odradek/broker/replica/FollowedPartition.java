@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition that this broker follows in one leader epoch: what its fetcher remembers of it, and
-/// what is done to its log. The log is changed only as long as the epoch lasts.
-@OwnedBy("the fetcher's loop; the log is changed through its directory's write lane")
+/// A partition that this broker follows in one leader epoch: its fetcher's state, and the
+/// operations on its log. The log is changed only while the epoch lasts.
+@OwnedBy("the fetcher's event loop; the log is changed through its directory's write lane")
 final class FollowedPartition {
     private static final Logger log = LoggerFactory.getLogger(FollowedPartition.class);
     private static final int NO_EPOCH = -1;
@@ -29,35 +29,37 @@ final class FollowedPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final Key key;
-    // Whether the leader's session has it, and since which request with this position.
+    // Whether the partition is in the leader's fetch session, and the position last sent, with the
+    // request that sent it.
     boolean inSession;
     long toldInRequest;
     long toldOffset = -1;
     long toldStart = -1;
-    // Not asked for: it pauses after a failure, or somebody works on its log.
+    // Excluded from fetches, because it is backing off after a failure or its log is being changed.
     boolean pausing;
-    // Whether it pauses only until its log directory is no longer busy.
+    // Whether it is paused only until its log directory is no longer busy.
     boolean waitsForDirectory;
-    // The directory of its append in progress, and a response that has arrived since.
+    // The directory of its append in progress, and a response that has arrived in the meantime.
     BusyDirectories.@Nullable Directory appendsIn;
     @Nullable PartitionData deferred;
-    // Whether committed records are missing: one that is about to be in sync is never held back.
+    // Whether committed records are missing. A replica that is about to be in sync is never
+    // throttled.
     boolean isBehind;
-    // Whether the leader has compared the logs: from then on this one holds only what that one
-    // does.
+    // Whether the leader has checked this log for divergence, after which it holds only records
+    // that the leader has.
     boolean agrees;
     int failures;
-    // These two are read by any thread. What the leader sent could not be taken:
+    // These two fields are read by any thread. Whether appending the leader's data failed.
     volatile boolean hasFailed;
-    // Committed records that were missing after its last answer; -1 before.
+    // The number of committed records missing after the last response; -1 before the first.
     volatile long missing = -1;
     @Nullable ScheduledTask pause;
     private volatile boolean isRetired;
 
-    /// Names a partition to its leader.
+    /// Identifies a partition in fetch requests.
     record Key(Uuid topicId, int partition) {}
 
-    /// From where to fetch, and what the leader compares.
+    /// The fetch offset, and the values that the leader validates.
     record Position(long fetchOffset, int lastFetchedEpoch, long logStartOffset) {}
 
     FollowedPartition(Partition partition, int leaderEpoch) {
@@ -66,13 +68,13 @@ final class FollowedPartition {
         this.key = new Key(partition.topicId(), partition.topicPartition().partition());
     }
 
-    /// Changes of the log that have not begun are dropped from now on: another fetcher may report a
-    /// position that they would invalidate. Any thread.
+    /// Cancels log changes that have not started, because they could invalidate a position that
+    /// another fetcher reports. May be called on any thread.
     void retire() {
         isRetired = true;
     }
 
-    /// The same for another fetcher; this one is retired.
+    /// Retires this instance and returns a fresh one for another fetcher.
     FollowedPartition anew() {
         retire();
         return new FollowedPartition(partition, leaderEpoch);
@@ -99,12 +101,12 @@ final class FollowedPartition {
         PartitionLog records = partition.log();
         long end = records.logEndOffset();
         long start = records.logStartOffset();
-        // An epoch in which nothing was written is nobody's affair.
+        // Use the epoch of the last record; an epoch without records is irrelevant.
         int epoch = end > start ? records.epochs().epochForOffset(end - 1) : NO_EPOCH;
         return new Position(end, epoch, start);
     }
 
-    /// Not more than a segment takes at once.
+    /// Returns the fetch size limit, capped at the segment size.
     int bytesMax(FetcherSettings settings) {
         return Math.min(
                 settings.partitionBytesMax(), partition.log().config().segments().segmentBytes());
@@ -114,15 +116,15 @@ final class FollowedPartition {
         return partition.log().logEndOffset();
     }
 
-    /// Whether the log starts or ends elsewhere than its leader was told.
+    /// Whether the log start or end offset differs from the one last sent to the leader.
     boolean hasMoved() {
         return endOffset() != toldOffset || partition.log().logStartOffset() != toldStart;
     }
 
-    /// Appends what the leader sent, and follows its high watermark and log start.
+    /// Appends the leader's records, and adopts its high watermark and log start offset.
     ///
-    /// @return null when the epoch is over; why the records are not taken; or that they are
-    /// @throws dev.odradek.log.LogFailureException when the log takes nothing
+    /// @return the outcome of the append, or null if the leader epoch has ended
+    /// @throws dev.odradek.log.LogFailureException if the log cannot be written
     @Nullable AppendOutcome take(PartitionData data, ByteBuf records) {
         AppendOutcome taken = follow(data, records);
         missing = Math.max(0, data.highWatermark() - endOffset());
@@ -142,14 +144,14 @@ final class FollowedPartition {
                 });
     }
 
-    /// @return null when the epoch is over, or this is retired
+    /// @return null if the leader epoch has ended or this instance is retired
     private <T> @Nullable T change(int sizeBytes, Function<PartitionLog, T> change) {
         return partition.<@Nullable T>follow(
                 leaderEpoch, sizeBytes, followed -> isRetired ? null : change.apply(followed));
     }
 
-    /// Whether the leader's high watermark and log start in `data` apply to this log, which is then
-    /// known to hold nothing that the leader's does not.
+    /// Whether the leader's high watermark and log start offset in `data` apply to this log, which
+    /// requires that the log has not diverged from the leader's.
     boolean mayKeepUp(PartitionData data) {
         return agrees && data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
     }
@@ -157,15 +159,15 @@ final class FollowedPartition {
     private static void keepUp(PartitionLog followed, PartitionData data) {
         followed.highWatermark(data.highWatermark());
         if (data.logStartOffset() > followed.logStartOffset()) {
-            // Refused as long as the log is not that far; the next answer says it again.
+            // Rejected until this log has reached that offset; the next response repeats it.
             followed.deleteRecordsBefore(data.logStartOffset());
         }
     }
 
-    /// As [#take], for records that begin before the empty log does: the leader's log starts within
-    /// a batch. On a worker.
+    /// Like [#take], for records that begin before the start of this empty log, because the
+    /// leader's log starts in the middle of a batch. Runs on a worker.
     ///
-    /// @return whether they were taken
+    /// @return whether the records were appended
     boolean takeFromWithinBatch(PartitionData data, ByteBuf records) {
         long first = records.getLong(records.readerIndex() + BatchLayout.BASE_OFFSET_AT);
         AppendOutcome taken =
@@ -180,20 +182,21 @@ final class FollowedPartition {
         return taken instanceof AppendOutcome.Appended;
     }
 
-    /// Whether `outcome` says that the records begin before the log, which is empty.
+    /// Whether `outcome` indicates that the records begin before the start of this log, and the log
+    /// is empty.
     boolean beginsWithinBatch(AppendOutcome outcome) {
         return outcome instanceof AppendOutcome.Rejected rejected
                 && rejected.error() == ErrorCode.OFFSET_OUT_OF_RANGE
                 && partition.log().logStartOffset() == endOffset();
     }
 
-    /// The leader's log has parted from this one: drops what it cannot have, by epochs and never by
-    /// the high watermark (KIP-101). Where the leader's epoch is unknown here, the next fetch asks
-    /// again with an older one (KIP-279). On a worker.
+    /// Truncates the part of this log that has diverged from the leader's, using leader epochs and
+    /// never the high watermark (KIP-101). If the leader's epoch is unknown here, the next fetch
+    /// tries an older epoch (KIP-279). Runs on a worker.
     ///
-    /// @param leaders the last epoch up to that of the last record here that the leader knows, and
-    ///   its end there
-    /// @return whether that changed anything
+    /// @param leaders the leader's largest epoch not above that of the last local record, and its
+    ///   end offset on the leader
+    /// @return whether the log changed
     boolean truncate(EpochEndOffset leaders) {
         Boolean changed =
                 change(
@@ -202,14 +205,7 @@ final class FollowedPartition {
                             long before = followed.logEndOffset();
                             long offset = commonEnd(followed, leaders);
                             log.info(
-                                    "{} is truncated from offset {} to {}: the leader's epoch {}"
-                                            + " ends at {}, high watermark {}",
-                                    followed.topicPartition(),
-                                    before,
-                                    offset,
-                                    leaders.epoch(),
-                                    leaders.endOffset(),
-                                    followed.highWatermark());
+                                    "Truncating to offset {} from {} in partition {}: the log" + " diverged from the leader, whose epoch {} ends" + " at offset {}. High watermark: {}", offset, before, followed.topicPartition(), leaders.epoch(), leaders.endOffset(), followed.highWatermark());
                             return followed.truncateTo(offset);
                         });
         return changed != null && changed;
@@ -227,10 +223,10 @@ final class FollowedPartition {
         return Math.min(Math.min(own.endOffset(), leaders.endOffset()), end);
     }
 
-    /// The leader does not have the offset that was asked for: starts where its log does, or drops
-    /// what is beyond its end. On a worker.
+    /// Handles an out-of-range fetch offset: restarts the log at the leader's log start offset, or
+    /// truncates it to the leader's log end offset. Runs on a worker.
     ///
-    /// @return whether that changed anything
+    /// @return whether the log changed
     boolean moveInto(long leaderStart, long leaderEnd) {
         Boolean changed =
                 change(
@@ -238,11 +234,7 @@ final class FollowedPartition {
                         followed -> {
                             long end = followed.logEndOffset();
                             log.info(
-                                    "{} ends at offset {}, outside of its leader's log, {} to {}",
-                                    followed.topicPartition(),
-                                    end,
-                                    leaderStart,
-                                    leaderEnd);
+                                    "Fetch offset {} of partition {} is out of range; resetting" + " it to the leader's range of {} to {}", end, followed.topicPartition(), leaderStart, leaderEnd);
                             if (end < leaderStart) {
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;

@@ -2,10 +2,10 @@ package dev.odradek.broker.replica;
 
 import dev.odradek.wire.TopicPartition;
 
-/// How far this broker is behind the leader of a partition.
+/// How far this broker lags behind the leader of a partition.
 ///
-/// @param fetcher as [FetcherMeters#name]
-/// @param records committed ones that are missing; -1 as long as that is not known
-/// @param hasFailed whether what the leader sends cannot be taken
+/// @param fetcher the [FetcherMeters#name]
+/// @param records the number of missing committed records; -1 while unknown
+/// @param hasFailed whether appending the leader's data failed
 public record FollowerLag(
         String fetcher, TopicPartition partition, long records, boolean hasFailed) {}

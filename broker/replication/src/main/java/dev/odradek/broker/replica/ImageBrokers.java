@@ -8,12 +8,12 @@ import dev.odradek.metadata.Endpoint;
 import dev.odradek.wire.codec.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Other brokers, by the newest metadata image.
+/// The state of other brokers according to the latest metadata image.
 final class ImageBrokers implements BrokerStates {
     private final String listener;
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
-    /// @param listener over which brokers talk to each other
+    /// @param listener the inter-broker listener name
     ImageBrokers(String listener) {
         this.listener = listener;
     }
@@ -46,13 +46,13 @@ final class ImageBrokers implements BrokerStates {
         return broker == null ? UNKNOWN_EPOCH : broker.epoch();
     }
 
-    /// The rack of a broker; null when it has none.
+    /// Returns the rack of a broker, or null if it has none.
     @Nullable String rack(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);
         return broker == null ? null : broker.rack();
     }
 
-    /// Where a broker listens for others; null when that is not known.
+    /// Returns a broker's inter-broker address, or null if unknown.
     @Nullable PeerAddress address(int brokerId) {
         BrokerRegistration broker = image.broker(brokerId);
         return broker == null

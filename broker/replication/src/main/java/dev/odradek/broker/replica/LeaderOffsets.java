@@ -10,8 +10,8 @@ import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
 import java.util.function.LongConsumer;
 
-/// Asks a leader where the log of a partition starts and ends.
-@OwnedBy("the loop of the channel")
+/// Queries a leader for the log start and end offsets of a partition.
+@OwnedBy("the channel's event loop")
 final class LeaderOffsets {
     private static final long UNKNOWN = -1;
 
@@ -19,10 +19,10 @@ final class LeaderOffsets {
     private final FetcherSettings settings;
     private final FollowedPartition partition;
 
-    /// Takes the answer.
+    /// Receives the leader's offsets.
     @FunctionalInterface
     interface Bounds {
-        /// @param start negative when the leader did not say, as is `end`
+        /// @param start negative if either lookup failed
         void accept(long start, long end);
     }
 
@@ -32,7 +32,8 @@ final class LeaderOffsets {
         this.partition = partition;
     }
 
-    /// Asks both at once: a fetch that follows may keep a later question waiting.
+    /// Sends both requests at once, because a request sent later could be queued behind a waiting
+    /// fetch.
     void ask(Bounds answer) {
         long[] start = {UNKNOWN};
         offset(OffsetForTime.EARLIEST, found -> start[0] = found);

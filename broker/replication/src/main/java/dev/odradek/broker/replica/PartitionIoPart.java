@@ -18,7 +18,7 @@ import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.metrics.TrafficMetrics;
 import io.netty.buffer.PooledByteBufAllocator;
 
-/// Appends to and reads from the partitions on this broker for requests, and owns the workers for
+/// Serves the appends and reads of requests on this broker's partitions, and owns the workers for
 /// request work that must not run on an event loop.
 public final class PartitionIoPart implements NodePart {
     /// Kafka's `min.incremental.fetch.session.eviction.ms`, which is not configurable.
@@ -78,7 +78,7 @@ public final class PartitionIoPart implements NodePart {
         return fetchLimits;
     }
 
-    /// Workers for requests that wait for a log directory.
+    /// Workers for requests that block on a log directory.
     public DirectoryPools directoryPools() {
         return directoryPools;
     }
@@ -96,7 +96,7 @@ public final class PartitionIoPart implements NodePart {
 
     @Override
     public void close(Shutdown shutdown) {
-        shutdown.step("the directories' request workers", directoryPools::close);
+        shutdown.step("the per-directory request workers", directoryPools::close);
         shutdown.step("the request workers", requestWorkers::close);
     }
 }

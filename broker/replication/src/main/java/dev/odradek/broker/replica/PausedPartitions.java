@@ -10,9 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What becomes of followed partitions that cannot be fetched at once: they pause, have their log
-/// changed first, or ask the leader where its log lies. The others of the fetcher go on meanwhile.
-@OwnedBy("the loop of the fetcher's channel")
+/// Handles followed partitions that cannot be fetched right now because they are backing off, need
+/// their log truncated, or need the leader's offsets. The fetcher's other partitions continue in
+/// the meantime.
+@OwnedBy("the event loop of the fetcher's channel")
 final class PausedPartitions {
     private static final Logger log = LoggerFactory.getLogger(PausedPartitions.class);
     private static final BugLog bugs = new BugLog(log);
@@ -22,12 +23,12 @@ final class PausedPartitions {
     private final FetcherSettings settings;
     private final Fetcher fetcher;
 
-    /// The fetcher, as its partitions leave it and come back.
+    /// The fetcher operations that pause and resume partitions.
     interface Fetcher {
-        /// Whether this very partition is still followed.
+        /// Whether this exact instance is still followed.
         boolean isFollowed(FollowedPartition partition);
 
-        /// Does not ask for the partition until [#goOn].
+        /// Excludes the partition from fetches until [#goOn] is called.
         void leaveOut(FollowedPartition partition);
 
         void goOn(FollowedPartition partition);
@@ -40,7 +41,7 @@ final class PausedPartitions {
         this.fetcher = fetcher;
     }
 
-    /// Asks for the partition again after a while, longer each time.
+    /// Pauses the partition with an exponential backoff.
     void pause(FollowedPartition partition) {
         pause(partition, settings.pauseMs(partition.failures++));
     }
@@ -52,7 +53,7 @@ final class PausedPartitions {
         }
     }
 
-    /// Fetches the partition again, if it is still followed.
+    /// Resumes fetching the partition if it is still followed.
     void resume(FollowedPartition partition) {
         partition.pause = null;
         if (fetcher.isFollowed(partition)) {
@@ -60,9 +61,9 @@ final class PausedPartitions {
         }
     }
 
-    /// Changes the log on a worker of its directory, and continues with the partition afterwards.
+    /// Changes the log on a worker of its directory, then resumes the partition.
     ///
-    /// @param change tells whether it brought the partition any further
+    /// @param change returns whether it made progress; if not, the partition backs off
     void onWorker(FollowedPartition partition, BooleanSupplier change) {
         fetcher.leaveOut(partition);
         partition.lane().submit(loop, new Truncation(partition, change));
@@ -83,7 +84,7 @@ final class PausedPartitions {
             return 0;
         }
 
-        /// It forces files, which a loop's thread must not do.
+        /// Truncation syncs files, which must not happen on an event loop.
         @Override
         public boolean isCostly() {
             return true;
@@ -114,7 +115,7 @@ final class PausedPartitions {
             return change.getAsBoolean();
         } catch (LogFailureException e) {
             if (partition.failures == 0) {
-                log.warn("{} cannot be followed: {}", partition, e.getMessage());
+                log.warn("Failed to truncate {} for replication, retrying: {}", partition, e.getMessage());
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("replicating " + partition, bug);
@@ -122,7 +123,8 @@ final class PausedPartitions {
         return false;
     }
 
-    /// The leader's log does not hold the offset: asks where it starts and ends.
+    /// Handles OFFSET_OUT_OF_RANGE by querying the leader's log start and end offsets and resetting
+    /// the log to them.
     void askForBounds(FollowedPartition partition) {
         fetcher.leaveOut(partition);
         new LeaderOffsets(channel, settings, partition)

@@ -4,10 +4,10 @@ import dev.odradek.broker.fetch.ReplicaSelector;
 import dev.odradek.broker.partition.Partition;
 import java.util.Objects;
 
-/// Sends a consumer to the most caught-up in-sync replica in its rack, unless the leader is there.
-/// Source: KIP-392; Kafka's RackAwareReplicaSelector.
+/// Selects the most caught-up in-sync replica in the consumer's rack, unless the leader is in that
+/// rack. Source: KIP-392; Kafka's RackAwareReplicaSelector.
 final class RackAwareReplicaSelector implements ReplicaSelector {
-    /// The name that the setting `replica.selector.class` knows it by.
+    /// The value of `replica.selector.class` that selects this class.
     static final String KAFKAS_NAME = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
     private final int brokerId;

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The follower's end of a fetch session: requests name only what has changed since the one before,
-/// so that what one costs depends on the partitions in use. Source: KIP-227.
-@OwnedBy("the fetcher's loop")
+/// The follower's side of a fetch session. Requests list only what has changed since the previous
+/// one, so their cost depends on the active partitions. Source: KIP-227.
+@OwnedBy("the fetcher's event loop")
 final class ReplicaFetchSession {
     private static final int FIRST_VERSION_WITH_EPOCH = 15;
     private static final int INITIAL_EPOCH = 0;
@@ -26,7 +26,7 @@ final class ReplicaFetchSession {
     private final Set<Key> forgotten = new LinkedHashSet<>();
     private int id;
     private int epoch = INITIAL_EPOCH;
-    // Whether the leader has no room for a session.
+    // Whether the leader had no room for a session.
     private boolean refused;
     private long requests;
 
@@ -34,12 +34,12 @@ final class ReplicaFetchSession {
         this.settings = settings;
     }
 
-    /// The partition is wanted from now on, or from another position.
+    /// Adds the partition to the next request, because it is new or its position has changed.
     void want(FollowedPartition partition) {
         changed.add(partition);
     }
 
-    /// It is not wanted.
+    /// Removes the partition from the session.
     void forget(FollowedPartition partition) {
         changed.remove(partition);
         if (partition.inSession) {
@@ -48,12 +48,13 @@ final class ReplicaFetchSession {
         }
     }
 
-    /// How many requests were made.
+    /// The number of requests built so far.
     long requests() {
         return requests;
     }
 
-    /// Nothing is known of the leader's end: the next request names everything, in this order.
+    /// Discards the session, so that the next request is a full fetch of the unpaused partitions in
+    /// this order.
     void reset(Collection<FollowedPartition> wanted) {
         id = 0;
         epoch = INITIAL_EPOCH;
@@ -67,7 +68,7 @@ final class ReplicaFetchSession {
         }
     }
 
-    /// Takes note of an answer without an error.
+    /// Processes a response without a top-level error.
     void onAnswer(FetchResponse response, Collection<FollowedPartition> wanted) {
         if (response.sessionId() == 0) {
             refused = id == 0;
@@ -78,19 +79,19 @@ final class ReplicaFetchSession {
         }
     }
 
-    /// Whether a request may follow one that is not answered yet: only once the leader has named
-    /// the session.
+    /// Whether the leader has assigned a session ID. Only then may a second request be sent while
+    /// one is in flight.
     boolean isEstablished() {
         return id != 0;
     }
 
-    /// The next request.
+    /// Builds the next request.
     PeerChannel.RequestForm<FetchRequest> next(long brokerEpoch) {
         requests++;
         int requestEpoch = epoch;
         int sessionId = id;
-        // The first answer brings the session, and with it the means to add partitions to a request
-        // that waits.
+        // The first request does not wait, because its response brings the session ID that is
+        // needed to add partitions while a fetch is waiting.
         int waitMsMax = id == 0 && !refused ? 0 : settings.waitMsMax();
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         var topics = topics();
@@ -114,8 +115,8 @@ final class ReplicaFetchSession {
         };
     }
 
-    /// In the order in which the leader is to serve them: only neighbours of one topic share an
-    /// entry.
+    /// Groups only adjacent partitions of a topic, to keep the order in which the leader should
+    /// serve them.
     private List<FetchRequest.FetchTopic> topics() {
         List<FetchRequest.FetchTopic> topics = new ArrayList<>();
         FetchRequest.FetchTopic last = null;

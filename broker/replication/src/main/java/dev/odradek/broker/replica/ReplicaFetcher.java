@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies partitions from one leader over a channel of its own.
+/// Replicates partitions from one leader over a dedicated channel.
 ///
 /// ```
-///   fetch -> answer -> appended -> flushed, where that is asked for -> fetch ...
-///                   -> failed, or the logs have parted: the partition pauses, the others go on
-///                   -> a log directory is slow: its partitions pause ([BusyDirectories])
+///   fetch -> response -> appended -> flushed, if required -> fetch ...
+///                     -> error, or the logs have diverged: the partition pauses, the others continue
+///                     -> a log directory is slow: its partitions pause ([BusyDirectories])
 /// ```
 ///
-/// The leader holds a fetch back until there is something to tell. A partition that comes meanwhile
-/// is asked for by a second request, which relieves the first.
-@OwnedBy("the loop of its channel")
+/// The leader parks a fetch until it has something to return. A partition added in the meantime is
+/// sent in a second request, which supersedes the first.
+@OwnedBy("the event loop of its channel")
 final class ReplicaFetcher
         implements PausedPartitions.Fetcher, BusyDirectories.Fetcher, FetchedAppends.Fetcher {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFetcher.class);
@@ -62,10 +62,11 @@ final class ReplicaFetcher
     private final PausedPartitions paused;
     private final BusyDirectories directories;
     private final FetchedAppends appends;
-    // Those that were served last come last: a leader without a session fills its answer in order.
+    // Partitions in fetch order. Those served most recently come last, because a leader without a
+    // session fills its response in order.
     private final SequencedMap<Key, FollowedPartition> partitions = new LinkedHashMap<>();
     private int underWay;
-    // Whether a partition waits that the leader's session does not have.
+    // Whether a partition has been added that is not in the leader's session yet.
     private boolean hasArrivals;
     private int failures;
     private @Nullable ScheduledTask pause;
@@ -91,9 +92,9 @@ final class ReplicaFetcher
         this.appends = new FetchedAppends(loop, directories, this);
     }
 
-    // --- what is followed; any thread ------------------------------------------------------------
+    // --- Adding and removing partitions; any thread ----------------------------------------------
 
-    /// Follows these from now on; each in place of what was said of it before.
+    /// Starts following the partitions, replacing any earlier state for them.
     void add(Collection<FollowedPartition> added) {
         run(() -> {
             for (FollowedPartition partition : added) {
@@ -107,7 +108,7 @@ final class ReplicaFetcher
         });
     }
 
-    /// Follows it no longer.
+    /// Stops following a partition.
     void remove(Key key) {
         run(() -> {
             FollowedPartition gone = partitions.remove(key);
@@ -131,7 +132,7 @@ final class ReplicaFetcher
 
     private void run(Runnable task) {
         if (!loop.tryExecute(task)) {
-            log.debug("The fetcher from broker {} has ended with its loop", leaderId);
+            log.debug("Ignoring a task for the replica fetcher for broker {} because its event" + " loop has shut down", leaderId);
         }
     }
 
@@ -144,16 +145,16 @@ final class ReplicaFetcher
 
     private void arrive(FollowedPartition partition) {
         if (partition.partition().whenWritten(() -> run(() -> paused.resume(partition)))) {
-            // A write of an earlier epoch or fetcher may still change the position.
+            // A write from an earlier epoch or fetcher may still change the position.
             leaveOut(partition);
             return;
         }
         putBack(partition);
-        // What an earlier leader sent may not be flushed yet.
+        // Records from an earlier leader may not be flushed yet.
         awaitFlush(partition);
     }
 
-    // --- fetching --------------------------------------------------------------------------------
+    // --- Fetching --------------------------------------------------------------------------------
 
     @Override
     public void fetch() {
@@ -165,8 +166,8 @@ final class ReplicaFetcher
         }
         long epoch = brokerEpoch.getAsLong();
         if (epoch < 0) {
-            // Until this process is registered, another one may live under its id: the leader would
-            // take what is fetched here for that one's.
+            // Until this process is registered, another process may be running with the same broker
+            // ID, and the leader would credit these fetches to it.
             fetchIn(UNREGISTERED_MS);
             return;
         }
@@ -201,7 +202,7 @@ final class ReplicaFetcher
         return false;
     }
 
-    /// Whatever comes of an answer, the partitions are asked for again.
+    /// Processes an outcome. Fetching continues even if that fails.
     private void take(PeerOutcome<FetchResponse> outcome, long request) {
         try {
             onOutcome(outcome, request);
@@ -217,13 +218,13 @@ final class ReplicaFetcher
                     onResponse(response, request);
             case PeerOutcome.Failed<FetchResponse> failed -> onFailure(failed.reason());
             case PeerOutcome.Unsupported<FetchResponse> _ ->
-                    onFailure("it knows no version of Fetch that is known here");
+                    onFailure("the broker supports no usable version of Fetch");
         }
     }
 
     private void onFailure(String reason) {
         if (failures == 0) {
-            log.warn("Broker {} cannot be followed: {}", leaderId, reason);
+            log.warn("Replica fetch from broker {} failed, retrying: {}", leaderId, reason);
         }
         session.reset(partitions.values());
         if (pause == null) {
@@ -246,7 +247,7 @@ final class ReplicaFetcher
         switch (error) {
             case NONE -> {
                 if (failures > 0) {
-                    log.info("Broker {} is followed again", leaderId);
+                    log.info("Resumed replica fetching from broker {}", leaderId);
                     failures = 0;
                 }
                 for (FetchableTopicResponse topic : response.responses()) {
@@ -261,7 +262,7 @@ final class ReplicaFetcher
             case FETCH_SESSION_ID_NOT_FOUND,
                     INVALID_FETCH_SESSION_EPOCH,
                     FETCH_SESSION_TOPIC_ID_ERROR -> {
-                // One that a later request has relieved says so, too.
+                // A superseded request also gets one of these errors, and is ignored.
                 if (request == session.requests()) {
                     session.reset(partitions.values());
                 }
@@ -296,14 +297,14 @@ final class ReplicaFetcher
         if (!(failure instanceof LogFailureException)) {
             bugs.report("replicating " + partition, failure);
         } else if (partition.failures == 0) {
-            log.warn("{} cannot be followed: {}", partition, failure.getMessage());
+            log.warn("Failed to append replicated records to {}, retrying: {}", partition, failure.getMessage());
         }
         partition.hasFailed = true;
         paused.pause(partition);
     }
 
-    /// The records in the response to an earlier position are dropped, but the leader reports its
-    /// high watermark and log start only once.
+    /// Handles a response for an earlier position. Its records are dropped, but its high watermark
+    /// and log start offset are applied, because the leader reports them only once.
     private void onLateAnswer(FollowedPartition partition, PartitionData data) {
         if (partition.mayKeepUp(data)) {
             appends.add(new Append(partition, data, Unpooled.EMPTY_BUFFER, true));
@@ -312,7 +313,7 @@ final class ReplicaFetcher
         }
     }
 
-    /// @return whether the position differs from the one that the leader knows
+    /// @return whether the position differs from the one last sent to the leader
     private boolean reportPosition(FollowedPartition partition) {
         boolean hasMoved = partition.hasMoved();
         if (hasMoved && !partition.pausing) {
@@ -332,12 +333,12 @@ final class ReplicaFetcher
                 }
             }
             case OFFSET_OUT_OF_RANGE ->
-                    // The leader's log does not hold the offset.
+                    // The leader's log does not contain the fetch offset.
                     paused.askForBounds(partition);
             case OFFSET_MOVED_TO_TIERED_STORAGE -> awaitLocalRecords(partition);
             default -> {
-                // Mostly one of the two does not know of a new leader yet.
-                log.debug("Broker {} answers {} for {}", leaderId, error, partition);
+                // Usually one of the two brokers has not learned of a leader change yet.
+                log.debug("Fetch from broker {} failed with {} for {}, retrying", leaderId, error, partition);
                 paused.pause(partition);
             }
         }
@@ -403,18 +404,14 @@ final class ReplicaFetcher
             ByteBuf records,
             @Nullable AppendOutcome outcome) {
         if (outcome == null) {
-            // The next leader is on its way.
+            // The leader epoch has ended, and the new leader is about to be applied.
             paused.pause(partition);
         } else if (partition.beginsWithinBatch(outcome)) {
             ByteBuf copy = Unpooled.copiedBuffer(records);
             paused.onWorker(partition, () -> partition.takeFromWithinBatch(data, copy));
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {
             log.error(
-                    "Records of {} from broker {} at offset {} are not taken: {}",
-                    partition,
-                    leaderId,
-                    partition.endOffset(),
-                    rejected.detail());
+                    "Failed to append records to {} from broker {} at offset {}, retrying: {}", partition, leaderId, partition.endOffset(), rejected.detail());
             partition.hasFailed = true;
             paused.pause(partition);
         } else {
@@ -444,14 +441,15 @@ final class ReplicaFetcher
         }
     }
 
-    /// Whether the partition must wait, since this broker fetches too much already.
+    /// Whether the partition must wait because the follower replication quota is exceeded.
     private boolean mustWait(FollowedPartition partition) {
         return partition.isBehind
                 && throttle.isThrottled(partition.partition().topicPartition())
                 && throttle.isExceeded();
     }
 
-    /// The leader must not hear of records before the flush that they wait for.
+    /// Delays the next fetch until a required flush has finished, so that unflushed records are not
+    /// reported to the leader.
     private void awaitFlush(FollowedPartition partition) {
         long endOffset = partition.endOffset();
         if (!partition.partition().log().awaitsFlush(endOffset)) {
@@ -481,10 +479,10 @@ final class ReplicaFetcher
         paused.onWorker(partition, () -> partition.truncate(leaders));
     }
 
-    // --- partitions that cannot go on at once ----------------------------------------------------
+    // --- Pausing and resuming partitions ---------------------------------------------------------
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // one of a later epoch has the same key
+    @SuppressWarnings("ReferenceEquality") // An instance of a later epoch has the same key.
     public boolean isFollowed(FollowedPartition partition) {
         return !closed && partitions.get(partition.key()) == partition;
     }

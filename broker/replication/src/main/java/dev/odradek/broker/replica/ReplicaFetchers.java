@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that this broker follows, and who fetches each: `num.replica.fetchers` fetchers
-/// for each leader, the partitions spread over them.
+/// Assigns the partitions that this broker follows to replica fetchers. Each leader gets
+/// `num.replica.fetchers` fetchers, and its partitions are spread across them.
 @OwnedBy("the metadata queue")
 public final class ReplicaFetchers implements Replicator {
     private final FetcherSettings settings;
@@ -33,19 +33,19 @@ public final class ReplicaFetchers implements Replicator {
     private final LongSupplier brokerEpoch;
     private final Clock clock;
     private final Map<FetcherId, Crew> crews = new LinkedHashMap<>();
-    // These two are read by any thread.
+    // These two maps are read by any thread.
     private final Map<TopicPartition, Followed> followed = new ConcurrentHashMap<>();
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
     private int perLeader;
 
-    /// Opens channels of the caller's own.
+    /// Opens a dedicated channel for a fetcher.
     @FunctionalInterface
     public interface Channels {
         PeerChannel open(PeerAddress address);
     }
 
     private record FetcherId(int leaderId, int number) {
-        /// As Kafka names the thread.
+        /// The name of the corresponding fetcher thread in Kafka.
         String threadName() {
             return "ReplicaFetcherThread-" + number + "-" + leaderId;
         }
@@ -61,7 +61,7 @@ public final class ReplicaFetchers implements Replicator {
         }
     }
 
-    /// What one fetcher fetches, or will once its leader's address is known.
+    /// The partitions assigned to one fetcher, which is created once its leader's address is known.
     private static final class Crew {
         private final Map<TopicPartition, FollowedPartition> members = new LinkedHashMap<>();
         private final Map<TopicPartition, FollowedPartition> added = new LinkedHashMap<>();
@@ -76,10 +76,10 @@ public final class ReplicaFetchers implements Replicator {
         }
     }
 
-    /// @param addresses where a broker listens for others, by the newest metadata; null when it is
-    ///   not known
-    /// @param throttle of what is fetched
-    /// @param brokerEpoch of this broker's registration
+    /// @param addresses returns a broker's inter-broker address from the latest metadata, or null
+    ///   if unknown
+    /// @param throttle the follower replication throttle
+    /// @param brokerEpoch this broker's epoch
     public ReplicaFetchers(
             FetcherSettings settings,
             Channels channels,
@@ -139,7 +139,8 @@ public final class ReplicaFetchers implements Replicator {
         }
     }
 
-    /// Begins to fetch, and ends the fetchers whose leader is gone or listens elsewhere.
+    /// Starts fetching added partitions, and closes the fetchers that have no partitions left or
+    /// whose leader's address has changed.
     @Override
     public void apply() {
         Iterator<Map.Entry<FetcherId, Crew>> all = crews.entrySet().iterator();
@@ -189,23 +190,23 @@ public final class ReplicaFetchers implements Replicator {
         crew.added.clear();
     }
 
-    /// What each fetcher counts; any thread.
+    /// The meters of each fetcher. May be called on any thread.
     public Collection<FetcherMeters> meters() {
         return meters.values();
     }
 
-    /// How far this broker is behind, with each partition that it follows; any thread.
+    /// The lag of each partition that this broker follows. May be called on any thread.
     public Stream<FollowerLag> lags() {
         return followed.values().stream().map(Followed::lag);
     }
 
-    /// The same of one partition; null when it is not followed.
+    /// Returns the lag of one partition, or null if it is not followed.
     public @Nullable FollowerLag lag(TopicPartition partition) {
         Followed known = followed.get(partition);
         return known == null ? null : known.lag();
     }
 
-    /// Spreads the partitions over another number of fetchers for each leader.
+    /// Changes the number of fetchers per leader and redistributes the partitions.
     void spread(int fetchersPerLeader) {
         if (fetchersPerLeader == perLeader) {
             return;
@@ -219,7 +220,7 @@ public final class ReplicaFetchers implements Replicator {
         apply();
     }
 
-    /// Ends all fetching.
+    /// Stops all fetchers.
     public void close() {
         followed.values().forEach(each -> each.partition().retire());
         crews.values().forEach(Crew::end);

@@ -2,11 +2,12 @@ package dev.odradek.broker.replica;
 
 import java.util.function.LongSupplier;
 
-/// Settings of replication that may change at run time; each is asked for when it counts.
+/// The replication settings that can be updated dynamically. Each is read when it is needed.
 ///
-/// @param lagMsMax a follower that is behind for longer is out of sync (`replica.lag.time.max.ms`)
-/// @param leaderBytesPerSecond to throttled followers (`leader.replication.throttled.rate`)
-/// @param followerBytesPerSecond of throttled partitions from their leaders
+/// @param lagMsMax a follower that lags for longer is out of sync (`replica.lag.time.max.ms`)
+/// @param leaderBytesPerSecond the rate limit for sending to throttled followers
+///   (`leader.replication.throttled.rate`)
+/// @param followerBytesPerSecond the rate limit for fetching throttled partitions
 ///   (`follower.replication.throttled.rate`)
 public record ReplicaLimits(
         LongSupplier lagMsMax,

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All that makes the partitions of this node replicas of others': the fetchers of those it
-/// follows, and for those it leads the watch over their followers.
+/// Replication on this node: the fetchers for the partitions that it follows, and the ISR checks
+/// for those that it leads.
 ///
 /// ```
-/// onImage()            -> who is alive is known; then partitions are applied, with replicator()
-/// each half of the lag -> followers that are behind for too long are put forward to leave
-/// close()              -> nothing is fetched, nothing proposed
+/// onImage()               -> updates broker states; partitions are then applied through replicator()
+/// every half of the lag   -> proposes ISR shrinks for followers that have lagged for too long
+/// close()                 -> stops fetching
 /// ```
-@OwnedBy("the metadata queue; reviews run on a queue of their own")
+@OwnedBy("the metadata queue; follower checks run on their own queue")
 public final class Replication implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replication.class);
 
@@ -37,12 +37,12 @@ public final class Replication implements AutoCloseable {
     private final ReplicaContext context;
     private final ReplicaFetchers fetchers;
 
-    /// @param queue a queue that nobody else closes before [#close]
-    /// @param partitions those of this node
-    /// @param listener over which brokers talk to each other
-    /// @param channels to leaders
-    /// @param controller takes proposals of in-sync sets
-    /// @param brokerEpoch of this broker's registration
+    /// @param queue must stay open until [#close] has been called
+    /// @param partitions the partitions hosted by this node
+    /// @param listener the inter-broker listener name
+    /// @param channels opens channels to leaders
+    /// @param controller receives the ISR proposals
+    /// @param brokerEpoch this broker's epoch
     public Replication(
             FetcherSettings settings,
             ReplicaLimits limits,
@@ -75,55 +75,54 @@ public final class Replication implements AutoCloseable {
         scheduleReview();
     }
 
-    /// What this node's partitions are made with.
+    /// The context for creating this node's partitions.
     public ReplicaContext context() {
         return context;
     }
 
-    /// Those who copy from leaders; any thread, to look at.
+    /// The replica fetchers. Other threads may only read their metrics.
     public ReplicaFetchers fetchers() {
         return fetchers;
     }
 
-    /// Is told which partitions this node follows.
+    /// The replicator to notify of the partitions that this node follows.
     public Replicator replicator() {
         return fetchers;
     }
 
-    /// Holds back what this node sends to followers.
+    /// The throttle for data that this node sends to followers.
     public ReplicationThrottle leaderThrottle() {
         return leaderThrottle;
     }
 
-    /// Where consumers are sent.
+    /// Returns the selector of preferred read replicas.
     ///
-    /// @param className `replica.selector.class`; null leaves all with the leader, and so does a
-    ///   class that is not known here
+    /// @param className `replica.selector.class`; if it is null or unsupported, consumers fetch
+    ///   from the leader
     public ReplicaSelector selector(@Nullable String className) {
         if (RackAwareReplicaSelector.KAFKAS_NAME.equals(className)) {
             return new RackAwareReplicaSelector(brokerId, brokers);
         }
         if (className != null) {
             log.warn(
-                    "replica.selector.class={} cannot be loaded here; consumers read from leaders",
-                    className);
+                    "replica.selector.class={} is not supported; consumers will fetch from" + " leaders", className);
         }
         return ReplicaSelector.LEADER;
     }
 
-    /// There is newer metadata; before its partitions are applied.
+    /// Called with each new metadata image, before its partition changes are applied.
     public void onImage(ImageDelta delta, ClusterImage image) {
         brokers.onImage(image);
         throttled.onImage(delta, image);
         if (!delta.brokers().isEmpty()) {
             if (!queue.tryExecute(this::review)) {
-                // The node stops: nobody waits for a follower any more.
+                // The node is shutting down, so followers no longer need checking.
                 return;
             }
         }
     }
 
-    /// Fetches with another number of connections to each leader (`num.replica.fetchers`).
+    /// Changes the number of fetchers per leader (`num.replica.fetchers`).
     public void fetchers(int perLeader) {
         fetchers.spread(perLeader);
     }
@@ -141,7 +140,7 @@ public final class Replication implements AutoCloseable {
         partitions.all().forEach(partition -> partition.reviewFollowers());
     }
 
-    /// Ends all fetching; the queue is the caller's to close.
+    /// Stops all fetchers. The caller closes the queue.
     @Override
     public void close() {
         fetchers.close();

@@ -34,8 +34,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The replicas on this broker: creates and deletes them as the metadata demands, copies records
-/// from their leaders, and hands them over when a log directory fills up, stalls or fails.
+/// The replicas on this broker: creates and deletes them according to the metadata, replicates
+/// records from their leaders, and hands them over when a log directory fills up, stalls or fails.
 public final class ReplicationPart implements NodePart {
     private static final int QUEUE_CAPACITY = 100_000;
 
@@ -93,7 +93,7 @@ public final class ReplicationPart implements NodePart {
         return partitions;
     }
 
-    /// Finds a partition of a request, or the error to return for it.
+    /// Looks up the partition of a request, or the error to return for it.
     public PartitionLookup lookup() {
         return lookup;
     }
@@ -115,14 +115,14 @@ public final class ReplicationPart implements NodePart {
         return replication;
     }
 
-    /// Adds a listener for partitions whose logs were created late, after a lack of space. It runs
-    /// on the metadata queue. Call before the node starts.
+    /// Adds a listener for partitions whose logs were created late because the disk was full. It
+    /// runs on the metadata queue. Must be called before the node starts.
     public void onLateLogs(Consumer<Collection<TopicPartition>> listener) {
         spaceReview.subscribe(listener);
     }
 
-    /// Sets aside the logs of topics that were deleted while the broker was down, and starts the
-    /// background work that needs the settings of all topics.
+    /// Marks as stray the logs of topics that were deleted while the broker was down, and starts
+    /// the background work that needs the configs of all topics.
     public void onFirstImage(ClusterImage first) {
         node.metadata()
                 .betweenImages(() -> {
@@ -132,7 +132,7 @@ public final class ReplicationPart implements NodePart {
         spaceReview.begin();
     }
 
-    /// Whether each partition on this broker has a leader.
+    /// Whether every partition on this broker has a leader.
     public boolean allHaveLeaders() {
         return partitions.all().stream()
                 .noneMatch(each -> each.leadership().leaderId() == PartitionRegistration.NO_LEADER);
@@ -140,8 +140,8 @@ public final class ReplicationPart implements NodePart {
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // The replicas come last. They create logs, which must avoid cordoned directories, and the
-        // minimum ISR must be known before the ISR is.
+        // The replica applier comes last: it creates logs, which must avoid cordoned directories,
+        // and `min.insync.replicas` must be known before the ISR is applied.
         return List.of(
                 new CordonedDirectories(node.live(), logs(), lifecycle::directoriesCordoned),
                 replication::onImage,

@@ -10,13 +10,13 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.partition.Partitions;
 import dev.odradek.broker.peer.VersionCap;
 
-/// Replication by a broker's settings, as they are at first and as they change.
+/// Sets up replication from a broker's configuration, including dynamic updates.
 final class ReplicationSetup {
     private static final String PURPOSE = "replica-fetcher";
 
     private ReplicationSetup() {}
 
-    /// @param queue closed by the caller, after the result
+    /// @param queue closed by the caller, after the returned instance
     static Replication open(
             NodeContext node, TaskQueue queue, Partitions partitions, MembershipPart membership) {
         LiveConfig live = node.live();

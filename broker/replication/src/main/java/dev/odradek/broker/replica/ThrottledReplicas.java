@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Which replicas of this broker the topics' settings throttle.
+/// Applies the topics' throttled replica configs to this broker's replication throttles.
 final class ThrottledReplicas {
     private static final String ALL = "*";
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// How compaction keeps up.
+/// Registers the metrics of the log cleaner.
 final class CleanerGauges {
     private static final String CLEANER = "kafka.log:type=LogCleaner,name=";
     private static final String MANAGER = "kafka.log:type=LogCleanerManager,name=";
@@ -27,7 +27,7 @@ final class CleanerGauges {
         metrics.gauge(
                 CLEANER + "max-compaction-delay-secs",
                 () -> (int) (cleaner.figures().overdueMsMax() / 1_000));
-        // Its threads outlive whatever a log does to them.
+        // Always 0, because cleaner threads survive any failure in a log.
         metrics.gauge(CLEANER + "DeadThreadCount", () -> 0);
         metrics.gauge(
                 MANAGER + "max-dirty-percent",
@@ -54,7 +54,7 @@ final class CleanerGauges {
                 .filter(each -> directory.equals(each.directory().getParent()));
     }
 
-    /// One gauge for each log directory.
+    /// Registers one gauge per log directory.
     static void perDirectory(
             Metrics metrics, String name, LogDirectories logs, Function<Path, Object> value) {
         metrics.addAll(

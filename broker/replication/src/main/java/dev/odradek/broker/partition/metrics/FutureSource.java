@@ -5,8 +5,8 @@ import dev.odradek.base.measure.MetricSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The same metrics of copies that are on their way into another log directory, with `is-future`
-/// for a last key.
+/// Exposes log metrics for future replicas, which are being moved to another log directory. Adds
+/// `is-future` as the last key.
 record FutureSource(MetricSource copies) implements MetricSource {
     private static final String YES = "true";
 

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// What the logs tell.
+/// Registers the metrics of logs and log directories.
 public final class LogGauges {
     private static final String MANAGER = "kafka.log:type=LogManager,name=";
     private static final String OWN_MANAGER = "odradek.log:type=LogManager,name=";
     private static final String EACH = "kafka.log:type=Log,name=%s,topic=*,partition=*";
 
-    /// Of each log, by the name of the metric.
+    /// The per-log gauges, by metric name.
     private static final Map<String, Function<PartitionLog, Number>> VALUES =
             Map.of(
                     "NumLogSegments", PartitionLog::segmentCount,
@@ -49,7 +49,7 @@ public final class LogGauges {
         var current =
                 new PartitionSources<PartitionLog>(
                         logs::all, logs::get, PartitionLog::topicPartition);
-        // Copies on their way into another directory.
+        // Future replicas, which are being moved to another log directory.
         var futures =
                 new PartitionSources<PartitionLog>(
                         logs::futures, logs::future, PartitionLog::topicPartition);
@@ -75,8 +75,8 @@ public final class LogGauges {
                 });
     }
 
-    /// What each node has: the log of the cluster's metadata, which is in no directory of
-    /// partitions, and how long the devices take.
+    /// Adds the metrics that every node has: those of the metadata log, which is not in a partition
+    /// log directory, and flush times.
     public static void addMetadata(Metrics metrics, PartitionLog log, Timer flushes) {
         metrics.add("kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs", flushes);
         String partition = String.valueOf(log.topicPartition().partition());
@@ -88,7 +88,7 @@ public final class LogGauges {
                         () -> value.apply(log)));
     }
 
-    /// The size of the log, of what `retention.bytes` lets it keep; 0 where that is not set.
+    /// The log size as a percentage of `retention.bytes`; 0 if that is not set.
     private static int percentOfRetention(PartitionLog log) {
         long keptBytes = log.config().retention().retentionBytes();
         return keptBytes <= 0 ? 0 : (int) (100 * log.sizeBytes() / keptBytes);

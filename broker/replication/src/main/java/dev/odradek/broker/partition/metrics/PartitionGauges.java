@@ -13,14 +13,14 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// How the replicas of partitions are, each by itself and all of this broker together.
+/// Registers the replica metrics, per partition and for the broker as a whole.
 public final class PartitionGauges {
     private static final String PARTITION =
             "kafka.cluster:type=Partition,name=%s,topic=*,partition=*";
     private static final String REPLICAS = "kafka.server:type=ReplicaManager,name=";
 
-    /// By so much a transaction may outlast the longest timeout before it counts as late: Kafka's
-    /// ProducerStateManager.LATE_TRANSACTION_BUFFER_MS.
+    /// How long a transaction may exceed the maximum timeout before it counts as late. Source:
+    /// Kafka's ProducerStateManager.LATE_TRANSACTION_BUFFER_MS.
     private static final long LATE_AFTER_MS = 5 * 60_000;
 
     private final Metrics metrics;
@@ -34,8 +34,8 @@ public final class PartitionGauges {
                 new PartitionSources<>(partitions::all, partitions::get, Partition::topicPartition);
     }
 
-    /// @param offlineReplicas how many replicas of this broker are not among `partitions`, since
-    ///   their logs are not available
+    /// @param offlineReplicas the number of this broker's replicas that are missing from
+    ///   `partitions` because their logs are unavailable
     /// @param transactionMsMax `transaction.max.timeout.ms`
     public static void add(
             Metrics metrics,
@@ -66,7 +66,7 @@ public final class PartitionGauges {
                 });
     }
 
-    /// @param value what the leader says; others say 0
+    /// @param value the value on the leader; followers report 0
     private void ofLeader(String name, BiFunction<Leading, PartitionLog, Integer> value) {
         each(
                 name,
@@ -107,7 +107,7 @@ public final class PartitionGauges {
         ledWith("AtMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) == 0);
     }
 
-    /// Counts the partitions led here of which `counts` is true.
+    /// Registers a gauge that counts the partitions led by this broker that satisfy the predicate.
     private void led(String name, Predicate<Partition> counts) {
         metrics.gauge(
                 REPLICAS + name,
@@ -134,8 +134,8 @@ public final class PartitionGauges {
         return leading.isr().size() < leading.replicas().size();
     }
 
-    /// How many in-sync replicas there are beyond those that a commit takes; below 0 nothing is
-    /// committed.
+    /// Returns the ISR size minus the effective `min.insync.replicas`. Nothing is committed while
+    /// it is negative.
     private static int spareReplicas(Leading leading, PartitionLog log) {
         return leading.isr().size() - leading.minInsync(log.config().replicas());
     }

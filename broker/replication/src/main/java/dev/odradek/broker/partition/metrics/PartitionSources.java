@@ -11,19 +11,19 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The gauges of something that this broker has of many partitions, such as their logs. JMX reads
-/// them one by one, a scrape as a [PartitionTable].
+/// Per-partition gauges over a collection of objects, such as logs. JMX reads them one at a time; a
+/// scrape reads them as a [PartitionTable].
 ///
-/// Threads: one makes the sources, any reads them.
+/// Threads: one thread creates the sources; any thread may read them.
 public final class PartitionSources<T> {
     private final Supplier<? extends Collection<? extends T>> all;
     private final Function<TopicPartition, @Nullable T> get;
     private final Function<T, TopicPartition> id;
     private final List<ToLongFunction<T>> columns = new CopyOnWriteArrayList<>();
 
-    /// @param all those that there are now
-    /// @param get finds one of them; null when there is none
-    /// @param id of one of them
+    /// @param all supplies the current objects
+    /// @param get looks up the object of a partition, or returns null
+    /// @param id returns the partition of an object
     public PartitionSources(
             Supplier<? extends Collection<? extends T>> all,
             Function<TopicPartition, @Nullable T> get,
@@ -33,20 +33,21 @@ public final class PartitionSources<T> {
         this.id = id;
     }
 
-    /// Adds a gauge to each partition.
+    /// Adds a per-partition gauge.
     ///
-    /// @param value an Integer or a Long, as Kafka's MBean has it; it neither waits nor fails
+    /// @param value returns an Integer or a Long, matching Kafka's MBean; must not block or throw
     public Source source(Function<T, Number> value) {
         columns.add(each -> value.apply(each).longValue());
         return new Source(value, columns.size() - 1);
     }
 
-    /// What all sources tell now.
+    /// Returns the current values of all sources.
     public PartitionTable table() {
         return new PartitionTable(all.get(), id, List.copyOf(columns));
     }
 
-    /// @return null when there is no such partition: whoever asks by JMX may write anything
+    /// @return null if the arguments are not a valid topic and partition; JMX clients may pass
+    ///   anything
     public static @Nullable TopicPartition partition(String topic, String index) {
         try {
             return new TopicPartition(topic, Integer.parseInt(index));
@@ -69,7 +70,7 @@ public final class PartitionSources<T> {
             return PartitionSources.this;
         }
 
-        /// Where [#table] has its values.
+        /// The column of this source in [#table].
         public int column() {
             return column;
         }

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// Several numbers of each partition, read in one go. Many partitions do not fit a processor's
-/// cache: who went through all of them for each number would mostly wait for memory.
+/// Several values for each partition, read in one pass. A large number of partitions does not fit
+/// in the CPU cache, so a separate pass per value would mostly wait for memory.
 public final class PartitionTable {
-    /// So many stay in the cache while their columns are read, each in a short loop in which the
-    /// processor fetches ahead.
+    /// This many rows stay in the CPU cache while their columns are read, each in a short loop that
+    /// benefits from prefetching.
     private static final int ROWS_AT_ONCE = 128;
 
     private final String[] topics;
     private final int[] indexes;
     private final long[][] columns;
 
-    /// @param all what there is of each partition; may change meanwhile
-    /// @param values one for each column
+    /// @param all the object of each partition; may change concurrently
+    /// @param values one function per column
     public <T> PartitionTable(
             Collection<? extends T> all,
             Function<T, TopicPartition> id,
@@ -52,7 +52,7 @@ public final class PartitionTable {
         return topics[row];
     }
 
-    /// Of the partition within its topic.
+    /// The partition index within its topic.
     public int index(int row) {
         return indexes[row];
     }

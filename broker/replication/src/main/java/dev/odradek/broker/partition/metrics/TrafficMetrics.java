@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What goes in and out of topics: Kafka's `BrokerTopicMetrics`.
+/// Registers the topic traffic metrics, Kafka's `BrokerTopicMetrics`.
 public final class TrafficMetrics {
     private static final String NAMES = "kafka.server:type=BrokerTopicMetrics,name=";
     private static final String REQUESTS = "kafka.network:type=RequestMetrics,name=";
@@ -30,8 +30,8 @@ public final class TrafficMetrics {
         }
     }
 
-    /// Adds the cost of rewriting batches, counting only those that needed it. A fetch never does,
-    /// since clients that old are not supported.
+    /// Adds the cost of converting batches, counting only those that needed it. Fetches never do,
+    /// because clients that old are not supported.
     public static void addConversions(Metrics metrics, BatchAppender appender) {
         Histogram none = appender.noConversions();
         metrics.addAll(
@@ -43,7 +43,7 @@ public final class TrafficMetrics {
                         Map.of("Produce", appender::conversionBytes, "Fetch", () -> none)));
     }
 
-    /// Of each topic that had such traffic.
+    /// The meters of the topics that have had this kind of traffic.
     private record OfTopics(BrokerMeters meters, Traffic kind) implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {

@@ -11,8 +11,8 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Has the directories of `cordoned.log.dirs` take no new logs, as long as the cluster's
-/// `metadata.version` has such directories (KIP-1066): before, the setting says nothing.
+/// Keeps new logs out of the directories in `cordoned.log.dirs` (KIP-1066). The setting has no
+/// effect until the cluster's `metadata.version` supports it.
 @OwnedBy("the metadata queue")
 public final class CordonedDirectories implements MetadataPublisher.Subscriber {
     private final LiveConfig config;
@@ -20,7 +20,7 @@ public final class CordonedDirectories implements MetadataPublisher.Subscriber {
     private final Consumer<List<Uuid>> onChange;
     private boolean supported;
 
-    /// @param onChange told which directories are cordoned from now on
+    /// @param onChange receives the IDs of the currently cordoned directories
     public CordonedDirectories(
             LiveConfig config, LogDirectories logs, Consumer<List<Uuid>> onChange) {
         this.config = config;

@@ -20,8 +20,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the controller in which log directory each replica of this broker lies, until it knows
-/// (KIP-858). One request at a time, with all that has come meanwhile.
+/// Reports the log directory of each replica on this broker to the controller, retrying until it is
+/// acknowledged (KIP-858). One request is in flight at a time, and it batches the pending
+/// assignments.
 @OwnedBy("the lifecycle queue")
 public final class DirectoryAssignments {
     private static final Logger log =
@@ -39,12 +40,13 @@ public final class DirectoryAssignments {
             controller;
     private final LongSupplier brokerEpoch;
     private final Map<Replica, Uuid> waiting = new LinkedHashMap<>();
-    // Who is to hear of it, by those that wait. Sets, since some say the same until it is known.
+    // The callbacks of the pending assignments. Sets, because some callers repeat an assignment
+    // until it is acknowledged.
     private final Map<Replica, Set<Runnable>> listeners = new HashMap<>();
-    // Those of the waiting that are sent once more after the controller has responded.
+    // The pending assignments that are sent a second time after the controller has responded.
     private final Set<Replica> repeated = new HashSet<>();
     private final ExponentialBackoff refused = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
-    // Said once, not each time.
+    // Used to log a repeated error only once.
     private ErrorCode lastError = ErrorCode.NONE;
     private boolean asking;
     private volatile int waitingCount;
@@ -52,7 +54,7 @@ public final class DirectoryAssignments {
     /// A replica of this broker.
     private record Replica(Uuid topicId, int partition) {}
 
-    /// @param controller sends a request; the answer may come on any thread
+    /// @param controller sends a request; the response may arrive on any thread
     public DirectoryAssignments(
             int brokerId,
             TaskQueue queue,
@@ -65,17 +67,18 @@ public final class DirectoryAssignments {
         this.brokerEpoch = brokerEpoch;
     }
 
-    /// The replica lies in `directory`; takes the place of what was said of it before. Any thread.
+    /// Reports that the replica is in `directory`, replacing any pending assignment for it. May be
+    /// called on any thread.
     ///
-    /// @param done runs once the controller knows, or does not want to; where something else was
-    ///   said of the replica before that, once it knows the last of it. On the queue.
+    /// @param done runs on the queue once the controller has accepted or permanently rejected the
+    ///   replica's latest assignment
     public void assign(Uuid topicId, int partition, Uuid directory, Runnable done) {
         submit(new Replica(topicId, partition), directory, false, done);
     }
 
-    /// As [#assign], for a replica that may have been reported as lost. It is sent twice, because a
-    /// controller does not elect a replica in the change that restores its directory: a partition
-    /// with no other in-sync replica would stay without a leader.
+    /// Like [#assign], for a replica that may have been reported as lost. The assignment is sent
+    /// twice, because a controller does not elect a replica in the change that restores its
+    /// directory: a partition with no other in-sync replica would stay without a leader.
     public void restore(Uuid topicId, int partition, Uuid directory) {
         submit(new Replica(topicId, partition), directory, true, () -> {});
     }
@@ -94,7 +97,8 @@ public final class DirectoryAssignments {
         });
     }
 
-    /// Replicas of which the controller does not know yet where they lie; any thread.
+    /// The number of assignments that the controller has not acknowledged yet. May be called on any
+    /// thread.
     public int waiting() {
         return waitingCount;
     }
@@ -162,9 +166,7 @@ public final class DirectoryAssignments {
             if (error != lastError) {
                 lastError = error;
                 log.warn(
-                        "The controller was not told where {} replicas lie: {}",
-                        sent.size(),
-                        error);
+                        "Failed to report the log directories of {} replicas to the controller," + " retrying: {}", sent.size(), error);
             }
             askAgain(refused.onFailure());
             return;
@@ -172,7 +174,8 @@ public final class DirectoryAssignments {
         lastError = ErrorCode.NONE;
         refused.onSuccess();
         asking = false;
-        // An old cluster does not keep them; a replica that is refused is no longer this broker's.
+        // Do not retry: an older cluster does not store assignments, and a rejected replica is no
+        // longer on this broker.
         sent.forEach((replica, directory) -> {
             if (directory.equals(waiting.get(replica)) && !repeated.remove(replica)) {
                 waiting.remove(replica);

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has other brokers do what a full or stalled log directory cannot: its leaderships go to in-sync
-/// replicas, its followers leave the ISR, and all come back once it can be written again.
+/// Hands the replicas of a full or stalled log directory over to other brokers: its leaderships
+/// move to in-sync replicas, and its followers leave the ISR. All of them return once the directory
+/// is writable again.
 ///
 /// ```
 ///           its directory is unusable, and another replica is in sync
@@ -32,16 +33,16 @@ import org.slf4j.LoggerFactory;
 ///           it is usable again, or no other replica can lead
 /// ```
 ///
-/// The controller is told that a withdrawn replica lies in a directory that is lost (KIP-858),
-/// which Kafka's controllers understand, too, and afterwards where it really lies. Meanwhile it
-/// copies nothing, so that no leader takes it for caught up. Followers withdraw a while after
-/// leaders: as long as a partition is led, it keeps its leader, even when all replicas are full.
+/// A withdrawn replica is reported to the controller as being in a lost directory (KIP-858), which
+/// Kafka's controllers understand too; its real directory is reported when it returns. While
+/// withdrawn it does not fetch, so that no leader considers it caught up. Followers withdraw some
+/// time after leaders, so a partition keeps a leader even when the disks of all replicas are full.
 ///
-/// A stalled directory fails only once every partition in it has another leader and an ISR without
-/// this broker. So a stall of shared storage never takes the last replica offline.
+/// A stalled directory is failed only once every partition in it has another leader and an ISR
+/// without this broker. A stall of shared storage therefore never takes the last replica offline.
 @OwnedBy("the metadata queue")
 public final class DirectoryHandover implements Replicator {
-    /// How often to call [#review].
+    /// The interval at which [#review] must be called.
     public static final long REVIEW_MS = 1_000;
 
     private static final Logger log =
@@ -55,14 +56,15 @@ public final class DirectoryHandover implements Replicator {
     private final Replicator fetchers;
     private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final StallPolicy stalls;
-    // How many reviews in a row have found a directory unusable.
+    // The number of consecutive checks that have found an unusable directory.
     private int reviews;
 
-    /// @param timeoutMs for how long a directory must be stalled before it is handed over
-    /// @param metadataDirectory is not handed over here, because its stall stops the metadata
+    /// @param timeoutMs how long a directory must be stalled before it is handed over
+    /// @param metadataDirectory never handed over by this class, because its stall also blocks
+    ///   metadata updates
     public record StallPolicy(long timeoutMs, Path metadataDirectory) {}
 
-    /// @param fetchers copy what is not withdrawn
+    /// @param fetchers replicates the partitions that are not withdrawn
     public DirectoryHandover(
             int brokerId,
             LogDirectories logs,
@@ -98,9 +100,9 @@ public final class DirectoryHandover implements Replicator {
         fetchers.apply();
     }
 
-    /// Looks after the directories; between two images.
+    /// Checks the directories, and withdraws or restores their replicas. Called between two images.
     ///
-    /// @param image the newest that is applied
+    /// @param image the latest applied image
     public void review(ClusterImage image) {
         Set<Path> stalled = logs.stalledFor(stalls.timeoutMs());
         stalled.remove(stalls.metadataDirectory());
@@ -128,11 +130,7 @@ public final class DirectoryHandover implements Replicator {
         fetchers.apply();
         if (withdrawn.size() != before) {
             log.warn(
-                    "Other brokers stand in for {} replicas (before: {}); full or stalled log"
-                            + " directories: {}",
-                    withdrawn.size(),
-                    before,
-                    unusable);
+                    "Replicas withdrawn from service on this broker: {} (previously {}). Full" + " or stalled log directories: {}", withdrawn.size(), before, unusable);
         }
         isDispensable.forEach((directory, dispensable) -> {
             if (dispensable) {
@@ -181,7 +179,7 @@ public final class DirectoryHandover implements Replicator {
                     assignments.restore(partition.topicId(), index, directory);
                 }
             } catch (QueueClosedException e) {
-                log.debug("The broker stops; the next start tells of {}", partition.log());
+                log.debug("Not reporting the directory of {} because the broker is shutting down;" + " the next startup will report it", partition.log());
             }
         }
     }

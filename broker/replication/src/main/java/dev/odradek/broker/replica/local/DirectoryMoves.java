@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What moves of logs between log directories need of the broker: the controller is told, and the
-/// partition takes the log at its new place. Any thread.
+/// The broker's side of replica moves between log directories: reports the new directory to the
+/// controller, and switches the partition to the moved log. May be called on any thread.
 public final class DirectoryMoves implements ReplicaMoveHandler {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryMoves");
@@ -32,7 +32,7 @@ public final class DirectoryMoves implements ReplicaMoveHandler {
             assignments.assign(
                     moved.topicId(), moved.topicPartition().partition(), directoryId, done);
         } catch (QueueClosedException e) {
-            log.debug("The broker stops; the next start tells of {}", moved);
+            log.debug("Not reporting the directory of {} because the broker is shutting down; the" + " next startup will report it", moved);
         }
     }
 

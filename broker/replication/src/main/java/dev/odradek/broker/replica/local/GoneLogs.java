@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replicas whose log directory is not there any more: its disk was taken out or replaced while the
-/// node was down. To the controller such a replica may still be the one that has everything; if an
-/// empty log led in its place, the others would cut theirs to match it. So it waits until another
-/// one leads, or until the operator says that records may be lost.
+/// Tracks replicas whose log directory no longer exists, because its disk was removed or replaced
+/// while the node was down. The controller may still consider such a replica complete; if an empty
+/// log became leader in its place, the other replicas would truncate to match it. The replica
+/// therefore waits until another replica is the leader, or until the operator accepts data loss.
 @OwnedBy("the metadata queue")
 final class GoneLogs {
     private static final Logger log =
@@ -36,11 +36,11 @@ final class GoneLogs {
         this.logs = logs;
     }
 
-    /// Whether the replica, which has no log here, must not get an empty one yet.
+    /// Whether a replica without a local log must wait before it gets an empty one.
     ///
-    /// @param isNew this broker never had a log of it
-    /// @param isCurrent whether `image` is of the time since this broker registered
-    /// @param mayLoseRecords whether the topic's settings say so
+    /// @param isNew whether this broker has never had a log for the partition
+    /// @param isCurrent whether `image` includes this broker's current registration
+    /// @param mayLoseRecords whether the topic allows unclean leader election
     boolean mustWait(
             TopicPartition id,
             PartitionRegistration partition,
@@ -77,7 +77,7 @@ final class GoneLogs {
         return isCurrent && (isLedElsewhere || isGivenUp);
     }
 
-    /// Whether that broker is alive with what it has of the partition.
+    /// Whether the broker is active and its replica of the partition is in an online directory.
     private static boolean hasLog(ClusterImage image, PartitionRegistration partition, int broker) {
         BrokerRegistration registration = image.broker(broker);
         Uuid directory = partition.directory(broker);
@@ -87,12 +87,12 @@ final class GoneLogs {
                 && registration.hasOnlineDirectory(directory);
     }
 
-    /// The partition is deleted, or has no replica here any more.
+    /// Stops tracking a partition that was deleted or no longer has a replica here.
     void forget(TopicPartition id) {
         waiting.remove(id);
     }
 
-    /// Says which replicas wait, when that has changed.
+    /// Logs the waiting replicas if their number has changed.
     void tell() {
         if (waiting.size() == told) {
             return;
@@ -100,17 +100,7 @@ final class GoneLogs {
         told = waiting.size();
         if (told > 0) {
             log.warn(
-                    "{} replicas were in log directories that are not among log.dirs any more, and wait"
-                            + " for another replica to lead: {}. Where none can, bring the directory"
-                            + " back, elect one that lacks records (kafka-leader-election"
-                            + " --election-type unclean), or, where no log is left, let the topic begin"
-                            + " anew with unclean.leader.election.enable=true",
-                    told,
-                    waiting.stream()
-                            .limit(NAMED_MAX)
-                            .map(TopicPartition::toString)
-                            .collect(
-                                    Collectors.joining(", ", "", told > NAMED_MAX ? ", ..." : "")));
+                    "{} replicas were in log directories that are no longer in log.dirs, and" + " are waiting for another replica to become leader: {}. If none" + " can, restore the directory, elect an out-of-sync replica" + " (kafka-leader-election --election-type unclean), or, if no copy" + " is left, restart the topic empty with" + " unclean.leader.election.enable=true", told, waiting.stream().limit(NAMED_MAX).map(TopicPartition::toString).collect(Collectors.joining(", ", "", told > NAMED_MAX ? ", ..." : "")));
         }
     }
 }

@@ -11,8 +11,8 @@ import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
 
-/// Finds partitions by the image first, so that a topic which was deleted and made anew under its
-/// name is never taken for the old one.
+/// Looks up partitions in the metadata image first, so that a topic that was deleted and recreated
+/// with the same name is never mistaken for the old one.
 public final class HostedPartitions implements PartitionLookup {
     private final int brokerId;
     private final MetadataCache cluster;

@@ -20,13 +20,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 
-/// The log directories by a broker's settings, as they are at first and as they change.
+/// Sets up the log directories from a broker's configuration, including dynamic updates.
 final class LogSetup {
     private LogSetup() {}
 
     /// Loads the logs, which are read-only until [LogDirectories#markInUse].
     ///
-    /// @param unusable log directories that cannot be used, with the reason
+    /// @param unusable the log directories that cannot be used, with the reason
     static LogDirectories open(
             LiveConfig live,
             NodeEnvironment environment,
@@ -43,7 +43,7 @@ final class LogSetup {
                         environment.handles(),
                         environment.random(),
                         settings(config, clusterId, producers),
-                        // What topics set themselves is applied with the first image.
+                        // Topic-level configs are applied with the first image.
                         _ -> TopicLogs.of(TopicConfig.of(config, Map.of())),
                         unusable,
                         Set.of(config.metadataLogDir().toAbsolutePath()),
@@ -53,7 +53,7 @@ final class LogSetup {
         return logs;
     }
 
-    /// Begins to delete and to compact old records: the settings of all topics are known.
+    /// Starts retention and compaction. Called once the configs of all topics are known.
     static void keepHouse(LogDirectories logs, LiveConfig live) {
         logs.keepHouse();
         logs.cleaner().start(cleanerLimits(live.current()));
@@ -80,7 +80,8 @@ final class LogSetup {
                 producers);
     }
 
-    /// An operator who names a window, or has appends wait for it, relies on its length.
+    /// The window is adaptive unless the operator sets its length or makes appends wait for it,
+    /// both of which rely on a fixed length.
     static FlushWindow flushWindow(BrokerConfig config) {
         long lengthMs = config.get(OwnSettings.FLUSH_WINDOW_MS);
         boolean slowsAppends = config.get(OwnSettings.FLUSH_WINDOW_SLOWS_APPENDS);

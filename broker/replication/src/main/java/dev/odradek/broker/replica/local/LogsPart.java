@@ -29,14 +29,15 @@ public final class LogsPart implements NodePart {
         return directories;
     }
 
-    /// Starts retention and compaction. Call once the settings of all topics are applied.
+    /// Starts retention and compaction. Must be called once the configs of all topics are applied.
     public void startCleanup() {
         LogSetup.keepHouse(directories, live);
     }
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // Not earlier: a start that fails before the first image keeps the clean-shutdown markers.
+        // Wait for the first image, so that a startup that fails earlier keeps the clean shutdown
+        // markers.
         return List.of((_, _) -> directories.markInUse());
     }
 
@@ -45,8 +46,8 @@ public final class LogsPart implements NodePart {
         LogGauges.add(metrics, directories);
     }
 
-    /// Flushes the logs and marks the shutdown as clean. The logs of a broker that never registered
-    /// stay as its last run left them.
+    /// Flushes the logs and marks the shutdown as clean. If the broker never registered, the logs
+    /// stay as its previous run left them.
     public void closeLogs(long brokerEpoch) {
         directories.close(brokerEpoch);
     }

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the replicas of this node what the cluster says they are: creates and deletes logs, begins
-/// and ends to lead.
+/// Applies the cluster metadata to this node's replicas: creates and deletes their logs, and makes
+/// them leaders or followers.
 @OwnedBy("the metadata queue")
 public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private static final Logger log =
@@ -58,23 +58,24 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private final LogConfigs configs;
     private final DirectoryAssignments assignments;
     private final LongSupplier brokerEpoch;
-    // Whether the first image was applied: what it holds was there before this process.
+    // Whether the first image has been applied. The partitions in that image predate this process.
     private boolean started;
-    // Hosted once, until their log directory failed, with their topics' ids.
+    // Partitions that were hosted until their log directory failed, with their topic IDs.
     private final Map<TopicPartition, Uuid> lost = new HashMap<>();
-    // Those whose logs cannot be created yet: they wait for space, descriptors, a disk or a leader.
+    // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
+    // stalled disk or a leader.
     private final Set<TopicPartition> unmade = new HashSet<>();
     private final GoneLogs goneLogs;
-    // Not served, since their logs are not available; counted by whoever wants to know.
+    // Partitions that are not served because their logs are unavailable. Counted by other threads.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
 
-    /// The settings of a topic's logs.
+    /// Supplies the log configuration of a topic.
     @FunctionalInterface
     public interface LogConfigs {
         LogConfig of(ClusterImage image, String topic);
     }
 
-    /// @param brokerEpoch of this broker's registration; -1 while there is none
+    /// @param brokerEpoch this broker's epoch; -1 until it is registered
     public ReplicaApplier(
             ReplicaContext context,
             Replicator replicator,
@@ -141,14 +142,15 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
-    /// Before partitions of a new topic of that name are made.
+    /// Removes the meters of a deleted topic. Must run before the partitions of a new topic with
+    /// the same name are created.
     private void forgetTraffic(String topic, ClusterImage image) {
         if (hosted(topic, image).findAny().isEmpty()) {
             context.meters().forget(topic);
         }
     }
 
-    /// The partitions of a topic that are here.
+    /// Returns the partitions of a topic that this broker hosts.
     private Stream<Partition> hosted(String topic, ClusterImage image) {
         TopicImage known = image.topics().topic(topic);
         return known == null
@@ -159,16 +161,18 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                                         partitions.get(new TopicPartition(topic, index))));
     }
 
-    /// One for all partitions of a topic: they come in thousands.
+    /// Returns a cached config lookup, so that all partitions of a topic, possibly thousands, share
+    /// one instance.
     private Function<String, LogConfig> settings(ClusterImage image) {
         Map<String, LogConfig> known = new HashMap<>();
         return topic -> known.computeIfAbsent(topic, t -> configs.of(image, t));
     }
 
-    /// Tries again to make the logs that could not be made; every now and then, between two images.
+    /// Retries creating the logs that could not be created earlier. Called periodically, between
+    /// two images.
     ///
-    /// @param image the newest that is applied
-    /// @return those that are served from now on
+    /// @param image the latest applied image
+    /// @return the partitions that are now served
     public Collection<TopicPartition> makeMissing(ClusterImage image) {
         if (unmade.isEmpty()) {
             return List.of();
@@ -197,7 +201,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return made;
     }
 
-    /// Whether the replica's log cannot be made before another one leads.
+    /// Whether the replica's log must not be created until another replica is the leader.
     private boolean waits(
             TopicPartition id,
             LocalReplica replica,
@@ -228,20 +232,20 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Whether the image is of a time before this broker registered. What it led then it does not
-    /// lead now, though its log may be further than that image: the controller took those
-    /// leaderships away with the registration.
+    /// Whether the image predates this broker's current registration. The broker must not assume
+    /// the leaderships in such an image, because the controller revoked them with the registration,
+    /// and its logs may be ahead of that image.
     private boolean isOfEarlierLife(ClusterImage image) {
         BrokerRegistration registration = image.broker(brokerId);
         return registration != null && registration.epoch() != brokerEpoch.getAsLong();
     }
 
-    /// A log directory has failed: from now on whoever asks for its partitions is answered with
-    /// KAFKA_STORAGE_ERROR, and they are not made again elsewhere.
+    /// Takes the partitions of a failed log directory offline. Requests for them get
+    /// KAFKA_STORAGE_ERROR, and they are not recreated in another directory.
     public void onOffline(OfflineDirectory directory) {
         for (TopicPartition id : directory.partitions()) {
             Partition hosted = partitions.get(id);
-            // A log that has just moved there may not be the partition's yet.
+            // A log that has just moved to this directory may not be attached to the partition yet.
             if (hosted != null
                     && (logs.get(id) == null
                             || directory.path().equals(hosted.log().directory().getParent()))) {
@@ -250,9 +254,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             }
         }
         log.warn(
-                "{} partitions are offline with log directory {}",
-                directory.partitions().size(),
-                directory.path());
+                "Took {} partitions offline because log directory {} failed", directory.partitions().size(), directory.path());
     }
 
     private void forgetUnmade(TopicPartition id) {
@@ -260,8 +262,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         goneLogs.forget(id);
     }
 
-    /// How many replicas of this node are not served, since their logs are not available; any
-    /// thread.
+    /// The number of this node's replicas that are not served because their logs are unavailable.
+    /// May be called on any thread.
     public int offlineReplicas() {
         return offline.size();
     }
@@ -302,9 +304,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             offline.remove(id);
         } catch (LogFailureException e) {
             if (unmade.contains(id)) {
-                log.debug("The log of {} is still not available", id, e);
+                log.debug("The log of partition {} is still unavailable", id, e);
             } else {
-                log.error("The log of {} is not available: {}", id, e.getMessage());
+                log.error("Failed to open or create the log of partition {}; the replica is" + " offline: {}", id, e.getMessage());
             }
             drop(id);
             if (e.getCause() instanceof IOException cause && DiskTrouble.of(cause).passes()) {
@@ -317,7 +319,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Until there is a log here, another replica is to lead, and nobody is to wait for this one.
+    /// Reports the replica as lost until it has a log, so that another replica becomes leader and
+    /// commits do not wait for this one.
     private void letOthersServe(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
         if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
@@ -325,8 +328,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// From now on whoever asks for the partition is answered with KAFKA_STORAGE_ERROR, since it is
-    /// not hosted.
+    /// Stops hosting the partition. Requests for it get KAFKA_STORAGE_ERROR.
     private void drop(TopicPartition id) {
         offline.add(id);
         replicator.leave(id);
@@ -336,7 +338,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// @return null while its log waits for a disk
+    /// @return null while the partition's log is waiting for a disk
     private @Nullable Partition hosted(
             TopicPartition id, LocalReplica replica, Function<String, LogConfig> settings) {
         Partition known = partitions.get(id);
@@ -368,7 +370,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
         Uuid directory = logs.directoryIdOf(existing);
         if (directory != null && unmade.contains(id)) {
-            // A late log may have been reported as lost, which the image need not show yet.
+            // A log created late may have been reported as lost, even if the image does not show
+            // that yet.
             assignments.restore(replica.topicId(), id.partition(), directory);
         } else if (directory != null && !directory.equals(assigned)) {
             assignments.assign(replica.topicId(), id.partition(), directory, () -> {});
@@ -381,11 +384,11 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return partition;
     }
 
-    /// A power cut right after its creation leaves a log that is empty and does not know its topic:
-    /// it may be of this one as well.
+    /// Handles an existing log with a different topic ID. A power failure right after its creation
+    /// leaves an empty log without a topic ID, which is adopted.
     ///
-    /// Any other is of a topic that was deleted and created again while the node was down, or never
-    /// learnt its id. As in Kafka, it is set aside and not deleted.
+    /// Any other log belongs to a topic that was deleted and recreated while the node was down, or
+    /// never got its ID. As in Kafka, it is marked as stray and not deleted.
     private void adoptOrSetAside(PartitionLog found, Uuid topicId) {
         boolean isBlank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
         if (!isBlank || !found.assignTopicId(topicId)) {
@@ -393,14 +396,14 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Whether this broker can never have had a log of the replica.
+    /// Whether this broker cannot have had a log for the replica before.
     private boolean isNew(TopicPartition id, LocalReplica replica) {
         return started && replica.isNew() && !replica.topicId().equals(lost.get(id));
     }
 
-    /// Sets the logs aside of partitions that the cluster no longer puts on this node: topics
-    /// deleted while it was down, or a directory of another cluster. Their files stay, as with
-    /// Kafka. Once, after the first image was applied.
+    /// Marks as stray the logs of partitions that are no longer assigned to this node, such as
+    /// topics deleted while it was down, or a directory from another cluster. As in Kafka, their
+    /// files are kept. Called once, after the first image has been applied.
     public void setStraysAside(ClusterImage image) {
         List<TopicPartition> strays =
                 logs.all().stream()
@@ -416,8 +419,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return registration != null && registration.replicas().contains(brokerId);
     }
 
-    /// Gives the logs of `topics` the settings that they have now. Those of a topic that is deleted
-    /// keep what they had: it says how long their files wait.
+    /// Applies the current configs to the logs of `topics`. The logs of a deleted topic keep their
+    /// last config, which determines the delay before their files are deleted.
     void reconfigure(ClusterImage image, Set<String> topics) {
         Map<String, LogConfig> known = new HashMap<>();
         for (Partition partition : partitions.all()) {

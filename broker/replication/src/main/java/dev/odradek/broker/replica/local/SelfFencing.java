@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes the whole broker out of the cluster during a stall that it cannot hand over partition by
-/// partition: that of the metadata directory, without which it does not learn of new leaders, or
-/// any stall below `metadata.version` 3.7-IV2.
+/// Fences the whole broker during a stall that cannot be handed over partition by partition: a
+/// stall of the metadata directory, without which the broker does not learn of new leaders, or any
+/// stall below `metadata.version` 3.7-IV2.
 ///
 /// ```
 ///            stalled for log.dir.failure.timeout.ms, and other brokers can take over
@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 ///            the disk responds, and the broker has read its own fencing
 /// ```
 ///
-/// While fenced it has no client connections, so it neither acknowledges a late write nor hands out
-/// stale metadata. It does not exit: a stall of shared storage would stop every broker for good.
+/// While fenced, the broker has no client connections, so it neither acknowledges a late write nor
+/// serves stale metadata. It does not exit, because a stall of shared storage would then stop every
+/// broker permanently.
 @OwnedBy("the disk-watchdog queue")
 public final class SelfFencing {
     private static final Logger log = LoggerFactory.getLogger(SelfFencing.class);
@@ -42,7 +43,7 @@ public final class SelfFencing {
     private final BrokerLifecycle lifecycle;
     private final Partitions partitions;
     private final Set<Path> causes = new HashSet<>();
-    // Tells the end of one fencing from that of an earlier one.
+    // Counts the fencings, so that a rejoin scheduled for an earlier one is ignored.
     private int fencings;
 
     public SelfFencing(NodeContext node, BrokerLifecycle lifecycle, Partitions partitions) {
@@ -88,7 +89,7 @@ public final class SelfFencing {
         return inSync(image, there).stream().anyMatch(each -> each.isr().size() > 1);
     }
 
-    /// The registrations of those partitions whose ISR contains this broker.
+    /// Returns the registrations of the partitions whose ISR contains this broker.
     private List<PartitionRegistration> inSync(ClusterImage image, List<Partition> hosted) {
         return hosted.stream()
                 .map(Partition::topicPartition)
@@ -103,12 +104,7 @@ public final class SelfFencing {
         lifecycle.wantFence(true);
         node.listeners().suspend(ListenerRole.BROKER);
         log.error(
-                "Broker {} fences itself and disconnects its clients, because {} has been stalled for"
-                        + " {} ms (log.dir.failure.timeout.ms). Other brokers take over; it rejoins"
-                        + " when the disk responds",
-                brokerId,
-                cause,
-                timeoutMs);
+                "Broker {} is fencing itself and disconnecting its clients because {} has been" + " stalled for {} ms (log.dir.failure.timeout.ms). Other brokers will" + " take over; it will rejoin when the disk responds", brokerId, cause, timeoutMs);
     }
 
     private void rejoinOnceCaughtUp() {
@@ -129,7 +125,7 @@ public final class SelfFencing {
         if (fencing == fencings) {
             node.listeners().serve(ListenerRole.BROKER);
             lifecycle.wantFence(false);
-            log.info("Broker {} has caught up after the stall and rejoins the cluster", brokerId);
+            log.info("Broker {} has caught up after the disk stall and is rejoining the cluster", brokerId);
         }
     }
 }

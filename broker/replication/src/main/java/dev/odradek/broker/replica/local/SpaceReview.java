@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reviews the log directories every second: logs that could not be created are tried again, and
-/// other brokers stand in for the replicas in a full or stalled directory.
+/// Checks the log directories every second: retries logs that could not be created, and hands the
+/// replicas in a full or stalled directory over to other brokers.
 public final class SpaceReview {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.SpaceReview");
 
@@ -34,13 +34,13 @@ public final class SpaceReview {
         this.directories = directories;
     }
 
-    /// Adds a listener for the partitions that are served because a review has created their logs.
-    /// Call before [#begin].
+    /// Adds a listener for partitions that become served because a check has created their logs.
+    /// Must be called before [#begin].
     public void subscribe(Consumer<Collection<TopicPartition>> listener) {
         listeners.add(listener);
     }
 
-    /// Begins; it ends with the queue of its timers.
+    /// Starts the periodic check, which runs until the timer queue closes.
     public void begin() {
         timers.schedule(
                 DirectoryHandover.REVIEW_MS,
@@ -49,7 +49,7 @@ public final class SpaceReview {
                         metadata.betweenImages(() -> review(metadata.cluster().image()));
                         begin();
                     } catch (QueueClosedException e) {
-                        log.debug("The node stops; its log directories are left as they are", e);
+                        log.debug("Stopping the log directory checks because the node is shutting" + " down", e);
                     }
                 });
     }

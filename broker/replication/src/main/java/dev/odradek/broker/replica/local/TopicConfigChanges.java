@@ -8,7 +8,7 @@ import dev.odradek.metadata.ImageDelta;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Gives logs their new settings when a topic's, or the broker's defaults for topics, have changed.
+/// Reconfigures logs when a topic's config or the broker's topic defaults change.
 public final class TopicConfigChanges implements MetadataPublisher.Subscriber {
     private final ReplicaApplier replicas;
     private boolean brokerChanged;

@@ -15,11 +15,11 @@ import dev.odradek.wire.record.TimestampType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a topic's settings make of its logs.
+/// Converts topic configs to log configs.
 public final class TopicLogs {
     private TopicLogs() {}
 
-    /// The part of a topic's settings that its logs act on.
+    /// Returns the part of a topic's config that applies to its logs.
     public static LogConfig of(TopicConfig topic) {
         Integer internalSegmentBytes = topic.get(TopicSettings.INTERNAL_SEGMENT_BYTES);
         List<String> policies = topic.get(TopicSettings.CLEANUP_POLICY);
@@ -73,7 +73,7 @@ public final class TopicLogs {
             case "zstd" ->
                     new Codec(Compression.ZSTD, topic.get(TopicSettings.COMPRESSION_ZSTD_LEVEL));
             case "snappy" -> Codec.of(Compression.SNAPPY);
-            case String other -> throw new IllegalArgumentException("compression.type " + other);
+            case String other -> throw new IllegalArgumentException("Unknown compression.type " + other);
         };
     }
 }
