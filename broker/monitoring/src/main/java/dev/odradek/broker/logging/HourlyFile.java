@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A log file that begins anew with the first line of each hour; what it was is then called
-/// `server.log.2026-11-22-00`, by the hour of its lines. Nothing is ever deleted or overwritten.
+/// A log file that rolls over with the first line of each hour. The old file is renamed after the
+/// hour of its lines, as in `server.log.2026-11-22-00`. Nothing is ever deleted or overwritten.
 ///
 /// Several processes may share a file: each appends whole lines, and one of them renames it.
 final class HourlyFile {
@@ -28,20 +28,21 @@ final class HourlyFile {
     private final ZoneId zone;
     private final Consumer<IOException> notRenamed;
 
-    /// A clock that goes back farther has been set, and its hours count anew.
+    /// A larger backward jump means that the clock was reset, and rolls the file.
     private static final Duration CLOCK_BACK_MAX = Duration.ofHours(2);
 
-    /// Not a channel, which an interrupt of the thread that logs would close.
+    /// A stream rather than a channel, which an interrupt of the logging thread would close.
     private @Nullable OutputStream out;
 
-    /// Whether the last line may be there in part.
+    /// Whether the last line may have been written only partially.
     private boolean isCutOff;
 
     private String hour = "";
     private Instant hourEnds = Instant.MIN;
 
-    /// @param zone whose hours count
-    /// @param notRenamed takes why a file goes on for another hour
+    /// @param zone the time zone that defines the hours
+    /// @param notRenamed receives the error if a rename fails; the file is then used for another
+    ///   hour
     HourlyFile(Path path, ZoneId zone, Consumer<IOException> notRenamed) {
         this.path = path;
         this.zone = zone;
@@ -52,19 +53,20 @@ final class HourlyFile {
         return path;
     }
 
-    /// Goes on with a file that an earlier process left, unless its last line is of another hour.
+    /// Opens the file. A file left by an earlier process is continued unless its last line is from
+    /// another hour.
     ///
-    /// @param now time of the next line
+    /// @param now the time of the next line
     void open(Instant now) throws IOException {
         boolean hasLines = Files.exists(path) && Files.size(path) > 0;
         enter(hasLines ? Files.getLastModifiedTime(path).toInstant() : now);
         out = new FileOutputStream(path.toFile(), true);
     }
 
-    /// Appends a line, which is in the file when this returns.
+    /// Appends a line without buffering.
     ///
-    /// @param now time of the line
-    /// @throws IOException when it is not; the next call opens the file again
+    /// @param now the time of the line
+    /// @throws IOException if the write fails; the next call reopens the file
     void write(byte[] line, Instant now) throws IOException {
         if (out == null) {
             open(now);
@@ -93,12 +95,13 @@ final class HourlyFile {
     private void rename() {
         Path old = path.resolveSibling(path.getFileName() + "." + hour);
         try {
-            // It is there when another process was first, or when clocks went back an hour.
+            // The target exists if another process renamed the file first, or if clocks went back
+            // an hour.
             if (!Files.exists(old)) {
                 Files.move(path, old);
             }
         } catch (NoSuchFileException _) {
-            // Taken away by somebody else.
+            // Another process moved or deleted the file.
         } catch (IOException e) {
             notRenamed.accept(e);
         }

@@ -11,13 +11,13 @@ import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// The levels of the JDK's loggers, to which slf4j hands all that is logged. Kafka's names stand
-/// for the loggers of ours that do the same work.
+/// Gets and sets the levels of the JDK loggers, to which SLF4J passes all log records. Kafka's
+/// logger names are aliases for the equivalent Odradek loggers.
 public final class JdkLoggerLevels implements LoggerLevels {
     private static final String JDK_ROOT = "";
 
-    /// The level that each changed logger had of its own before. To keep the loggers here matters
-    /// too: the JDK forgets one that nobody refers to, and its level with it.
+    /// The original level of each changed logger. The strong references also matter: the JDK
+    /// discards an unreferenced logger, along with its level.
     private final Map<Logger, Optional<Level>> before = new ConcurrentHashMap<>();
 
     @Override
@@ -44,12 +44,12 @@ public final class JdkLoggerLevels implements LoggerLevels {
                 return own;
             }
         }
-        return Level.INFO; // the JDK's default
+        return Level.INFO; // The JDK's default.
     }
 
     @Override
     public void set(String name, @Nullable String level) {
-        // A library of the user's may have loggers of Kafka's names as well.
+        // A plug-in library may have loggers with Kafka's names as well.
         setOne(name.equals(ROOT) ? JDK_ROOT : name, level);
         for (String ours : KafkaLoggers.oursFor(name)) {
             if (!ours.equals(name)) {

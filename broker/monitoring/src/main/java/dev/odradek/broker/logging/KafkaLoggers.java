@@ -8,19 +8,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Kafka's names of this node's loggers, by which its operators know them: those in their logging
-/// configurations, and in what they change at run time.
+/// Maps this node's loggers to Kafka's logger names, which operators use in logging configurations
+/// and in dynamic level changes.
 public final class KafkaLoggers {
     private static final String KAFKA = "org.apache.kafka";
 
-    /// What Kafka calls the loggers of ours, each with all below it. Configurations that were made
-    /// for older releases have other names than those for Kafka 4.3.1.
+    /// Kafka's names for each Odradek logger and its descendants. Includes the names used in
+    /// configurations for releases older than Kafka 4.3.1.
     private static final Map<String, List<String>> NAMES =
             new TreeMap<>(
                     Map.ofEntries(
-                            ours("dev.odradek", "kafka"),
-                            ours("dev.odradek.broker", "kafka.server", "org.apache.kafka.server"),
-                            ours(
+                            alias("dev.odradek", "kafka"),
+                            alias("dev.odradek.broker", "kafka.server", "org.apache.kafka.server"),
+                            alias(
                                     "dev.odradek.broker.coordinator",
                                     "org.apache.kafka.coordinator",
                                     "org.apache.kafka.coordinator.group",
@@ -29,114 +29,114 @@ public final class KafkaLoggers {
                                     "kafka.coordinator.group",
                                     "kafka.coordinator.transaction",
                                     KAFKA),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.metadata",
                                     "kafka.server.metadata",
                                     "org.apache.kafka.image"),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.net",
                                     "kafka.network",
                                     "kafka.network.SocketServer",
                                     "kafka.network.Processor",
                                     "org.apache.kafka.common.network"),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.net.AuthenticationLog",
                                     "org.apache.kafka.common.network.Selector"),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.partition",
                                     "kafka.cluster.Partition",
                                     "kafka.cluster"),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.peer",
                                     "org.apache.kafka.clients.NetworkClient",
                                     "org.apache.kafka.clients"),
-                            ours(
+                            alias(
                                     "dev.odradek.broker.replica",
                                     "kafka.server.ReplicaManager",
                                     "kafka.server.ReplicaFetcherManager",
                                     "kafka.server.ReplicaFetcherThread"),
-                            ours("dev.odradek.broker.request", "kafka.server.KafkaApis"),
-                            ours(
+                            alias("dev.odradek.broker.request", "kafka.server.KafkaApis"),
+                            alias(
                                     "dev.odradek.broker.security",
                                     "org.apache.kafka.common.security",
                                     "kafka.security"),
-                            ours(
+                            alias(
                                     "dev.odradek.controller",
                                     "org.apache.kafka.controller",
                                     "org.apache.kafka.controller.QuorumController",
                                     "kafka.controller",
                                     KAFKA),
-                            ours(
+                            alias(
                                     "dev.odradek.log",
                                     "org.apache.kafka.storage.internals.log",
                                     "org.apache.kafka.storage.internals.log.UnifiedLog",
                                     "org.apache.kafka.storage",
                                     "kafka.log",
                                     KAFKA),
-                            ours(
+                            alias(
                                     "dev.odradek.log.compact",
                                     "org.apache.kafka.storage.internals.log.LogCleaner",
                                     "org.apache.kafka.storage.internals.log.LogCleaner$CleanerThread",
                                     "org.apache.kafka.storage.internals.log.Cleaner",
                                     "kafka.log.LogCleaner"),
-                            ours("dev.odradek.log.node", "kafka.log.LogManager"),
-                            ours(
+                            alias("dev.odradek.log.node", "kafka.log.LogManager"),
+                            alias(
                                     "dev.odradek.raft",
                                     "org.apache.kafka.raft",
                                     "org.apache.kafka.raft.KafkaRaftClient",
                                     "kafka.raft",
                                     KAFKA),
-                            ours(LogNames.AUTHORIZER, LogNames.AUTHORIZER),
-                            ours(
+                            alias(LogNames.AUTHORIZER, LogNames.AUTHORIZER),
+                            alias(
                                     LogNames.REQUESTS,
                                     LogNames.REQUESTS,
                                     "kafka.network.RequestChannel$",
                                     "org.apache.kafka.network.RequestChannel"),
-                            ours(LogNames.STATE_CHANGES, LogNames.STATE_CHANGES)));
+                            alias(LogNames.STATE_CHANGES, LogNames.STATE_CHANGES)));
 
     private KafkaLoggers() {}
 
-    private static Map.Entry<String, List<String>> ours(String logger, String... kafkas) {
+    private static Map.Entry<String, List<String>> alias(String logger, String... kafkas) {
         return Map.entry(logger, List.of(kafkas));
     }
 
-    /// The loggers of ours for which Kafka has names, each before those below it.
+    /// Returns the Odradek loggers that have Kafka names, parents before children.
     public static Set<String> ours() {
         return NAMES.keySet();
     }
 
-    /// The loggers of ours that do what one of Kafka's does; empty for one that has no counterpart.
-    public static List<String> oursFor(String kafkas) {
+    /// Returns the Odradek loggers equivalent to a Kafka logger; empty if it has no counterpart.
+    public static List<String> oursFor(String kafkaName) {
         return NAMES.entrySet().stream()
-                .filter(entry -> entry.getValue().contains(kafkas))
+                .filter(entry -> entry.getValue().contains(kafkaName))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    /// All names of Kafka's that have a counterpart.
+    /// Returns all Kafka logger names that have a counterpart.
     public static Set<String> kafkas() {
         return NAMES.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
-    /// What holds for a logger of ours: the nearest above it, or it itself, that a configuration
-    /// names, by our name or by one of Kafka's.
+    /// Returns the configured logger that applies to an Odradek logger: the logger itself or its
+    /// nearest ancestor that the configuration names, by its Odradek name or a Kafka name.
     ///
-    /// @return "", the root, when the configuration names none
+    /// @return "" (the root logger) if the configuration names none of them
     public static String nearest(String logger, Predicate<String> isNamed) {
         for (String each = logger; !each.isEmpty(); each = above(each)) {
             if (isNamed.test(each)) {
                 return each;
             }
-            for (String kafkas : NAMES.getOrDefault(each, List.of())) {
-                if (isNamed.test(kafkas)) {
-                    return kafkas;
+            for (String kafkaName : NAMES.getOrDefault(each, List.of())) {
+                if (isNamed.test(kafkaName)) {
+                    return kafkaName;
                 }
             }
         }
         return "";
     }
 
-    /// The logger above one, "" for the root.
+    /// Returns the parent logger's name, which is "" for the root.
     public static String above(String logger) {
         return logger.substring(0, Math.max(0, logger.lastIndexOf('.')));
     }

@@ -15,27 +15,28 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A logging configuration that the command line names, as the scripts of Kafka's users do.
+/// A logging configuration named by a system property, as Kafka's start scripts set it.
 ///
-/// @param location a file, a URL, or several with commas between
+/// @param location a file, a URL, or a comma-separated list of them
 record LogConfiguration(String location) {
-    /// As log4j reads them: the first that is there counts. The last is for files of log4j 1.
+    /// In log4j's order of precedence: the first that is set applies. The last is for log4j 1
+    /// files.
     private static final List<String> PROPERTIES =
             List.of("log4j2.configurationFile", "log4j.configurationFile", "log4j.configuration");
 
     private static final int DEFAULT_BYTES_MAX = 64 * 1024;
 
-    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf"; // UTF-8's, read as Latin-1
+    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf"; // The UTF-8 mark, decoded as Latin-1.
 
-    /// SHA-256 of all that is said in the configurations whose meaning [LogFiles] has built in:
-    /// those that come with Odradek and with Kafka, while nobody has edited them.
+    /// The SHA-256 digests of the configurations whose behavior [LogFiles] has built in: the
+    /// unedited files shipped with Odradek and with Kafka.
     static final Set<String> DEFAULTS =
             Set.of(
                     // Odradek
                     "f1e2d26b740e04ec451368432ddf2685dffe0d730d49731feeabdf16288cf62e",
                     // Kafka 4.3.1
                     "ebef0bf35b699173d9155c6eb34082b68fc1d0008dd87957f2d5d4e3478b4f47",
-                    // Kafka's trunk after that
+                    // Kafka trunk after 4.3.1
                     "834aadda94781818de7246cf49723d20a941fe663e2251c7c1674caa840e9773",
                     // Kafka 3.4 to 3.9, log4j.properties
                     "6008067b516b8e5c11a506f537fe679ff3d8e9638887cefe80ca04259ca5df62");
@@ -50,7 +51,7 @@ record LogConfiguration(String location) {
         return null;
     }
 
-    /// Whether it says what a node does by itself, so that nothing need be loaded to read it.
+    /// Whether the configuration matches the built-in behavior, so that log4j need not be loaded.
     boolean isDefault() {
         Path file = file();
         if (file == null || !Files.isRegularFile(file)) {
@@ -60,12 +61,13 @@ record LogConfiguration(String location) {
             byte[] content = in.readNBytes(DEFAULT_BYTES_MAX);
             return content.length < DEFAULT_BYTES_MAX && DEFAULTS.contains(digest(content));
         } catch (IOException _) {
-            // Whoever reads it in earnest says so.
+            // The error is reported when the configuration is actually loaded.
             return false;
         }
     }
 
-    /// Whether it is a file that is not there. Other names log4j looks up on the class path too.
+    /// Whether the location is a file that does not exist. Log4j also looks up relative names on
+    /// the class path.
     boolean isMissing() {
         Path file = file();
         return file != null
@@ -74,9 +76,10 @@ record LogConfiguration(String location) {
                 && Files.notExists(file);
     }
 
-    /// What log4j does not say of a file that it cannot read: most editors show no encoding.
+    /// Returns a hint about an unreadable file that log4j does not give, since most editors do not
+    /// show the encoding.
     ///
-    /// @return a part of a sentence that goes on; empty when there is nothing to add
+    /// @return text to append to the error message; empty if there is no hint
     String advice() {
         Path file = file();
         if (file == null || !Files.isRegularFile(file)) {
@@ -93,7 +96,7 @@ record LogConfiguration(String location) {
         }
     }
 
-    /// Comments, empty lines and blanks at the ends of lines do not count.
+    /// Digests the content, ignoring comments, blank lines and trailing whitespace.
     static String digest(byte[] content) {
         String text = new String(content, StandardCharsets.ISO_8859_1);
         if (text.startsWith(BYTE_ORDER_MARK)) {
@@ -110,11 +113,11 @@ record LogConfiguration(String location) {
                             .digest(said.getBytes(StandardCharsets.ISO_8859_1));
             return HexFormat.of().formatHex(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
+            throw new AssertionError("Every JVM supports SHA-256", e);
         }
     }
 
-    /// The one file it is; null when it is something else.
+    /// Returns the location as a path, or null if it is not a valid one.
     private @Nullable Path file() {
         try {
             if (!location.startsWith("file:")) {

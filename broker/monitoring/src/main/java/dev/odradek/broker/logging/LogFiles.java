@@ -13,15 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The files of a node's log in one folder, and which logger writes to which. Source: Kafka 4.3.1
-/// config/log4j2.yaml.
+/// The log files of a node in one directory, and the routing of loggers to them. Source: Kafka
+/// 4.3.1 config/log4j2.yaml.
 ///
-/// Owner: the monitor of [LogOutput].
+/// Guarded by the monitor of [LogOutput].
 final class LogFiles {
     private static final Duration SILENCE = Duration.ofMinutes(10);
 
-    /// @param logger the one whose lines go there, with all below it; "" stands for all others
-    /// @param isOnlyThere whether standard output does without them: they may be one a request
+    /// @param logger the logger, including its descendants, that writes to the file; "" for all
+    ///   other loggers
+    /// @param isOnlyThere whether the lines are omitted from standard output, because there may be
+    ///   one per request
     private record Route(String logger, String file, boolean isOnlyThere) {
         boolean takes(String name) {
             return logger.isEmpty() || (name + ".").startsWith(logger + ".");
@@ -44,7 +46,7 @@ final class LogFiles {
     private final Consumer<String> complaints;
     private Instant silentUntil = Instant.MIN;
 
-    /// @param complaints takes one line about a file that cannot be written, at most every ten
+    /// @param complaints receives a warning when a file cannot be written, at most every ten
     ///   minutes
     LogFiles(Path folder, ZoneId zone, Consumer<String> complaints) {
         this.folder = folder;
@@ -59,16 +61,14 @@ final class LogFiles {
                                     zone,
                                     failure ->
                                             complaints.accept(
-                                                    path
-                                                            + " goes on for another hour, for it"
-                                                            + " cannot be renamed: "
-                                                            + reason(failure)))));
+                                                    "Failed to roll " + path + ", so it will be used for another hour: " + reason(failure)))));
         }
     }
 
-    /// Makes the folder and all files. What cannot be written is tried again with each line.
+    /// Creates the directory and all files. A file that cannot be written is retried with each
+    /// line.
     ///
-    /// @param problem takes the line about it that would otherwise be a complaint
+    /// @param problem receives the warning if this fails, in place of the regular warning callback
     void open(Instant now, Consumer<String> problem) {
         try {
             Files.createDirectories(folder);
@@ -83,7 +83,7 @@ final class LogFiles {
 
     /// Writes a line to the file of its logger.
     ///
-    /// @return whether standard output should have it too
+    /// @return whether the line should also go to standard output
     boolean write(String logger, byte[] line, Instant now) {
         for (Target target : targets) {
             if (target.route.takes(logger)) {
@@ -107,15 +107,13 @@ final class LogFiles {
     }
 
     private static String text(IOException failure) {
-        return "The log is on standard output alone while its file cannot be written: "
-                + reason(failure)
-                + "; make room, or set LOG_DIR to a folder in which this node may write";
+        return "Failed to write the log file, logging to standard output only: " + reason(failure) + "; free up disk space, or set LOG_DIR to a directory that this node" + " can write to";
     }
 
     private static String reason(IOException failure) {
         return switch (failure) {
             case AccessDeniedException denied -> denied.getFile() + " (Permission denied)";
-            case FileAlreadyExistsException file -> file.getFile() + " is no folder";
+            case FileAlreadyExistsException file -> file.getFile() + " is not a directory";
             default -> String.valueOf(failure.getMessage());
         };
     }
@@ -125,7 +123,7 @@ final class LogFiles {
             try {
                 target.file.close();
             } catch (IOException e) {
-                complaints.accept(target.file.path() + " cannot be closed: " + reason(e));
+                complaints.accept("Failed to close " + target.file.path() + ": " + reason(e));
             }
         }
     }

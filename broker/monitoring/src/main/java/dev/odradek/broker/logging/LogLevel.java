@@ -2,8 +2,8 @@ package dev.odradek.broker.logging;
 
 import java.util.logging.Level;
 
-/// Kafka's levels, the least talkative first, each with the JDK's level under which slf4j logs it.
-/// Nothing is logged as FATAL.
+/// Kafka's log levels, from least to most verbose, each with the JDK level that SLF4J maps it to.
+/// Nothing is logged at FATAL.
 enum LogLevel {
     FATAL(Level.OFF),
     ERROR(Level.SEVERE),
@@ -18,7 +18,7 @@ enum LogLevel {
         this.jdk = jdk;
     }
 
-    /// That of a name of log4j's, which has two more.
+    /// Returns the level for a log4j level name. Log4j also has OFF and ALL.
     static LogLevel named(String name) {
         return switch (name) {
             case "OFF" -> FATAL;
@@ -27,7 +27,7 @@ enum LogLevel {
         };
     }
 
-    /// The last that a logger of this level still lets through.
+    /// Returns the most verbose level that a logger with this threshold lets through.
     static LogLevel of(Level threshold) {
         LogLevel last = FATAL;
         for (LogLevel each : values()) {
@@ -38,7 +38,7 @@ enum LogLevel {
         return last;
     }
 
-    /// That of a record, which may have any of the JDK's.
+    /// Returns the level of a log record, which may have any JDK level.
     static LogLevel ofRecord(Level level) {
         for (LogLevel each : values()) {
             if (each != FATAL && level.intValue() >= each.jdk.intValue()) {

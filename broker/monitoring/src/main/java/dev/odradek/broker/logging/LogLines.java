@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.logging.Formatter;
 import java.util.logging.LogRecord;
 
-/// One line a record, in the shape Kafka's users know and their collectors parse: `[2026-11-22
-/// 00:42:22,334] INFO message (logger)`. A stack trace follows on lines of its own.
+/// Formats each record as one line, in the format that Kafka users know and their log collectors
+/// parse: `[2026-11-22 00:42:22,334] INFO message (logger)`. A stack trace follows on separate
+/// lines.
 final class LogLines extends Formatter {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS", Locale.ROOT)

@@ -13,8 +13,8 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Writes all that is logged to standard output and to files, line by line: a log that is not there
-/// when the process dies explains nothing.
+/// Writes all log records to standard output and to files. Each line is written immediately, so
+/// that nothing is lost if the process crashes.
 final class LogOutput extends Handler {
     private final LogLines lines = new LogLines();
     private final PrintStream standard;
@@ -24,9 +24,9 @@ final class LogOutput extends Handler {
         this.standard = standard;
     }
 
-    /// From now on the files in `folder` have all lines too.
+    /// Also writes all further lines to the files in `folder`.
     ///
-    /// @return why they cannot, in one line; empty when they can
+    /// @return a one-line warning if the files cannot be written; otherwise empty
     synchronized List<String> addFiles(Path folder, ZoneId zone, Instant now) {
         List<String> problems = new ArrayList<>();
         files = new LogFiles(folder, zone, this::complain);
@@ -40,7 +40,7 @@ final class LogOutput extends Handler {
         try {
             line = lines.format(entry).getBytes(StandardCharsets.UTF_8);
         } catch (RuntimeException e) {
-            // Of the exception that was to be logged; whoever logs it must not meet it again.
+            // Thrown while formatting the logged exception. It must not reach the logging caller.
             reportError(null, e, ErrorManager.FORMAT_FAILURE);
             return;
         }

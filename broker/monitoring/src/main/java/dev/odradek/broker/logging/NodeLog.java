@@ -14,16 +14,16 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Where the log of this process goes: to standard output, and to Kafka's files where
-/// `kafka.logs.dir` names a folder; or where a logging configuration sends it.
+/// Configures the logging of this process: standard output plus Kafka's log files if
+/// `kafka.logs.dir` names a directory, or the appenders of a custom logging configuration.
 public final class NodeLog {
     private static final String MANAGER_PROPERTY = "java.util.logging.manager";
     private static final String PROVIDER_PROPERTY = "slf4j.provider";
 
-    /// Folder for the log; the start script says it.
+    /// The directory for the log files, set by the start script.
     private static final String FOLDER_PROPERTY = "kafka.logs.dir";
 
-    /// Least level of what is logged, by logger.
+    /// The default threshold of each logger.
     private static final Map<String, Level> LEVELS =
             Map.of(
                     "",
@@ -37,37 +37,39 @@ public final class NodeLog {
                     LogNames.REQUESTS,
                     Level.WARNING);
 
-    /// Those with a level of their own: the JDK forgets a logger that nobody refers to.
+    /// The loggers that have their own level. Referenced here because the JDK discards unreferenced
+    /// loggers.
     private static final List<Logger> levelled = new ArrayList<>();
 
     private NodeLog() {}
 
-    /// Has the JDK use [NodeLogManager], and slf4j the JDK; before the first logger is made. The
-    /// class is only named here: to touch it would make the JDK choose its log manager first.
+    /// Makes the JDK use [NodeLogManager], and SLF4J use the JDK's logging. Must be called before
+    /// the first logger is created. The class is referenced only by name, because loading it would
+    /// make the JDK choose its log manager first.
     public static void claim() {
         if (System.getProperty(MANAGER_PROPERTY) == null) {
             System.setProperty(MANAGER_PROPERTY, "dev.odradek.broker.logging.NodeLogManager");
         }
         if (System.getProperty(PROVIDER_PROPERTY) == null) {
-            // Named, so that a start need not look for it in every jar; and it need not tell so.
+            // Naming the provider saves scanning every jar at startup. The verbosity setting hides
+            // SLF4J's notice about it.
             System.setProperty(PROVIDER_PROPERTY, "org.slf4j.jul.JULServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
         }
     }
 
-    /// Sends all that is logged to standard output alone; the JDK's own handler, which writes to
-    /// standard error, goes.
+    /// Sends all log records to standard output only, replacing the JDK's default handler, which
+    /// writes to standard error.
     public static void toStandardOutput() {
         replaceBy(new LogOutput(System.out));
         setLevels(LEVELS);
     }
 
-    /// Sends all that is logged where the command line says. What cannot be done is no reason not
-    /// to start.
+    /// Configures logging from the system properties. Problems do not prevent startup.
     ///
-    /// @param opener asked only for a configuration that says something of its own
-    /// @return what cannot be done, a line each, to be said once the node starts: a start that
-    ///   cannot be ends with one line
+    /// @param opener called only for a configuration that differs from the defaults
+    /// @return one warning per problem, to be logged once the node starts, so that a failed startup
+    ///   ends with a single line
     public static List<String> open(ConfiguredLog.Opener opener, Clock clock) {
         toStandardOutput();
         List<String> warnings = new ArrayList<>();
@@ -88,10 +90,7 @@ public final class NodeLog {
                 replaceBy(output);
             } catch (InvalidPathException e) {
                 warnings.add(
-                        "The log is on standard output alone, for no folder can be called "
-                                + folder
-                                + " in the locale of this process: start it in one with UTF-8, such"
-                                + " as LC_ALL=C.UTF-8");
+                        "Logging to standard output only, because " + folder + " is not a valid path in the locale of this process. Use a" + " UTF-8 locale, such as LC_ALL=C.UTF-8");
             }
         }
         return warnings;
@@ -101,31 +100,24 @@ public final class NodeLog {
             LogConfiguration configuration, ConfiguredLog.Opener opener, List<String> warnings) {
         try {
             if (configuration.isMissing()) {
-                throw new UnusableConfigurationException("it is not there");
+                throw new UnusableConfigurationException("the file does not exist");
             }
             var output = new ConfiguredOutput(opener);
             setLevels(output.levels());
             replaceBy(output);
             if (!output.ignored().isEmpty()) {
                 warnings.add(
-                        "The log follows "
-                                + configuration.location()
-                                + ", but "
-                                + String.join("; ", output.ignored()));
+                        "Using logging configuration " + configuration.location() + ", but " + String.join("; ", output.ignored()));
             }
             return true;
         } catch (UnusableConfigurationException e) {
             warnings.add(
-                    "The log is as by default, for "
-                            + configuration.location()
-                            + " cannot be used: "
-                            + e.getMessage()
-                            + configuration.advice());
+                    "Using the default logging configuration, because " + configuration.location() + " cannot be used: " + e.getMessage() + configuration.advice());
             return false;
         }
     }
 
-    /// Writes what is still in memory, before the process ends.
+    /// Flushes and closes the log output before the process exits.
     public static void close() {
         for (Handler handler : root().getHandlers()) {
             handler.close();
@@ -139,7 +131,7 @@ public final class NodeLog {
         root().addHandler(handler);
     }
 
-    /// All other loggers have the level of the one above them.
+    /// Sets the given levels. All other loggers inherit their parent's level.
     static synchronized void setLevels(Map<String, Level> levels) {
         for (Logger logger : levelled) {
             if (!levels.containsKey(logger.getName())) {

@@ -2,14 +2,15 @@ package dev.odradek.broker.logging;
 
 import java.util.logging.LogManager;
 
-/// The JDK's log manager, but for its habit of taking all handlers away as soon as the process is
-/// told to end: what a node says while it stops must be heard. The JDK makes it, by the name that
-/// [NodeLog#claim()] leaves in a system property.
+/// A log manager that keeps its handlers when the JVM starts to shut down, so that the node's
+/// shutdown messages are still logged. The JDK instantiates it from the system property set by
+/// [NodeLog#claim()].
 public final class NodeLogManager extends LogManager {
-    /// For the JDK.
+    /// Called by the JDK.
     public NodeLogManager() {}
 
-    /// Called by the JDK's shutdown hook, which runs beside the node's.
+    /// Does nothing, because the JDK's shutdown hook calls it concurrently with the node's own
+    /// hook.
     @Override
     public void reset() {}
 }

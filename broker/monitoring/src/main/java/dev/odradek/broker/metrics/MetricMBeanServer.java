@@ -30,11 +30,11 @@ import javax.management.ObjectName;
 import javax.management.QueryExp;
 import org.jspecify.annotations.Nullable;
 
-/// An MBean server that has the metrics beside the MBeans of others. None of them is registered: a
-/// name is looked up when it is asked for. So a hundred thousand partitions, each with a dozen
-/// metrics, cost nothing until then.
+/// An MBean server that exposes the metrics alongside the regular MBeans. The metrics are not
+/// registered; a name is looked up on each request. A hundred thousand partitions with a dozen
+/// metrics each therefore cost nothing until they are read.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class MetricMBeanServer implements InvocationHandler {
     private static final String CLASS_NAME = Metric.class.getName();
 
@@ -94,7 +94,7 @@ final class MetricMBeanServer implements InvocationHandler {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // the JDK looks for the server in its list
+    @SuppressWarnings("ReferenceEquality") // The JDK searches its list of servers with equals().
     private static boolean isSame(Object server, Object other) {
         return server == other;
     }
@@ -107,8 +107,8 @@ final class MetricMBeanServer implements InvocationHandler {
         }
     }
 
-    /// What an MBean that is a metric answers; null where it answers as one that is not there,
-    /// since it can neither be changed nor listened to.
+    /// Performs an MBean server call on a metric. Returns null for unsupported calls, which then
+    /// behave as for an unregistered MBean, since a metric can be neither modified nor listened to.
     private static @Nullable Object answer(
             ObjectName name, Metric metric, Method method, Object[] arguments)
             throws AttributeNotFoundException {
@@ -122,7 +122,7 @@ final class MetricMBeanServer implements InvocationHandler {
                 String attribute = String.valueOf(arguments[1]);
                 if (!metric.attributes().contains(attribute)) {
                     throw new AttributeNotFoundException(
-                            name + " has " + metric.attributes() + ", no " + attribute);
+                            name + " has no attribute " + attribute + "; its attributes are " + metric.attributes());
                 }
                 yield metric.read(attribute);
             }
@@ -155,9 +155,9 @@ final class MetricMBeanServer implements InvocationHandler {
                 : metric.read(attribute).getClass().getName();
     }
 
-    /// Hands on the names of all metrics that are asked for.
+    /// Passes the names of all matching metrics to `found`.
     ///
-    /// @param arguments a pattern of names and an expression, each null where all will do
+    /// @param arguments a name pattern and a query expression, each null to match everything
     private void query(MBeanServer proxy, Object[] arguments, Consumer<ObjectName> found) {
         var pattern = (ObjectName) arguments[0];
         var expression = (QueryExp) arguments[1];
@@ -180,7 +180,8 @@ final class MetricMBeanServer implements InvocationHandler {
                 });
     }
 
-    /// Spares to name all partitions where somebody looks for something else.
+    /// A quick check that avoids building the names of all partitions when the query is for another
+    /// metric.
     private static boolean mayMatch(ObjectName pattern, MetricName kind) {
         return (pattern.isDomainPattern() || pattern.getDomain().equals(kind.domain()))
                 && mayBe(pattern, "type", kind.type())

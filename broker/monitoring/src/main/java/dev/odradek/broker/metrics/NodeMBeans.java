@@ -10,18 +10,18 @@ import javax.management.MBeanServerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the process's MBean server show the node's metrics. The JDK makes that server when somebody
-/// asks for it, maybe an agent before `main`, and asks the class that a system property names,
-/// which the start script sets to this one. Until then JMX costs neither time nor memory, and
-/// afterwards no MBean is made before it is read: see [MetricMBeanServer].
+/// Exposes the node's metrics in the platform MBean server. The JDK creates that server on first
+/// use, possibly for an agent before `main`, with the builder class named in a system property,
+/// which the start script sets to this class. Until then JMX costs no time or memory, and afterward
+/// no MBean is created until it is read; see [MetricMBeanServer].
 public final class NodeMBeans extends MBeanServerBuilder {
     private static final String BUILDER_PROPERTY = "javax.management.builder.initial";
     private static final AtomicReference<Metrics> PUBLISHED = new AtomicReference<>(new Metrics());
 
-    /// For the JDK.
+    /// Called by the JDK.
     public NodeMBeans() {}
 
-    /// Makes `metrics` those of this process.
+    /// Publishes `metrics` as the metrics of this process.
     public static void publish(Metrics metrics) {
         PUBLISHED.set(metrics);
         String builder = System.getProperty(BUILDER_PROPERTY);
@@ -29,22 +29,19 @@ public final class NodeMBeans extends MBeanServerBuilder {
             System.setProperty(BUILDER_PROPERTY, NodeMBeans.class.getName());
         } else if (!NodeMBeans.class.getName().equals(builder)) {
             log().warn(
-                            "JMX shows no metrics of this node: the MBean server is another's. Start"
-                                    + " Java with -D{}={}, as bin/kafka-server-start.sh does",
-                            BUILDER_PROPERTY,
-                            NodeMBeans.class.getName());
+                            "The node's metrics are not available over JMX because the MBean" + " server was created by another builder. Start Java with" + " -D{}={}, as bin/kafka-server-start.sh does", BUILDER_PROPERTY, NodeMBeans.class.getName());
         }
         letAttachedAgentsFindThisClass();
     }
 
-    /// Not sooner: an agent may have this class loaded before `main` has chosen how to log.
+    /// Looked up lazily, because an agent may load this class before `main` has configured logging.
     private static Logger log() {
         return LoggerFactory.getLogger(NodeMBeans.class);
     }
 
-    /// The JDK looks for a builder with the context class loader of the thread that makes the
-    /// server. The thread on which `jcmd` and `jconsole` are served is made by one of the JVM's
-    /// own, which has none to hand on.
+    /// The JDK loads the builder with the context class loader of the thread that creates the
+    /// server. The thread that serves `jcmd` and `jconsole` is created by a JVM-internal thread,
+    /// which has no context class loader to pass on.
     private static void letAttachedAgentsFindThisClass() {
         ThreadGroup root = Thread.currentThread().getThreadGroup();
         while (root.getParent() != null) {

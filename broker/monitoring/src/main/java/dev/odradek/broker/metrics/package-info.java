@@ -1,7 +1,7 @@
-/// Exports a node's metrics, under the names of Apache Kafka's MBeans and our own under `odradek.`.
-/// `NodeMBeans` and `MetricMBeanServer` serve them over JMX, and the sub-package `text` writes them
-/// in the Prometheus text format. Each gauge is defined in the package that it measures, and is
-/// computed only when it is read.
+/// Exports a node's metrics under the names of Apache Kafka's MBeans, and Odradek's own under
+/// `odradek.`. `NodeMBeans` and `MetricMBeanServer` serve them over JMX, and the subpackage `text`
+/// writes them in the Prometheus text format. Each gauge is defined in the package that it
+/// measures, and is computed only when it is read.
 ///
 /// Threads: any thread may read a metric, whose value comes from volatile or guarded state.
 @NullMarked

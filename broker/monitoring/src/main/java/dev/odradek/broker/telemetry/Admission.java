@@ -5,12 +5,12 @@ import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a broker says to a push before it looks at the metrics.
+/// The broker's decision on a push, made before its metrics are decoded.
 ///
-/// @param error NONE where they may be taken
-/// @param client who pushes; null for one without an id, which is an error
-/// @param intervalMs how often the client is asked to push
-/// @param prefixes of the metric names that subscriptions request from the client; `*` for all
+/// @param error NONE if the push is accepted
+/// @param client the sender; null if it has no instance ID, which is an error
+/// @param intervalMs the client's push interval
+/// @param prefixes the metric name prefixes that subscriptions request from the client; `*` for all
 public record Admission(
         ErrorCode error, @Nullable PushingClient client, int intervalMs, List<String> prefixes) {
 

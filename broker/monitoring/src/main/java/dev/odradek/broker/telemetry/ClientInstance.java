@@ -4,8 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.TimeUnit;
 
-/// One client's standing with this broker: what it is asked for, when it came last, and what came
-/// of that. Times are monotonic.
+/// The telemetry state of one client: its subscription, the times of its last requests, and their
+/// results. Times are monotonic.
 ///
 /// Source: Kafka 4.3.1 ClientMetricsInstance.
 @OwnedBy("the monitor of ClientInstances")
@@ -18,7 +18,7 @@ final class ClientInstance {
 
     final PushingClient client;
 
-    /// The connection it came through last.
+    /// The connection that the client used last.
     String connectionId;
 
     private Subscriptions subscriptions;
@@ -45,7 +45,8 @@ final class ClientInstance {
         return wanted;
     }
 
-    /// Begins anew if the subscriptions have changed: the client may ask and push at once.
+    /// Resets the state if the subscriptions have changed, so that the client may request its
+    /// subscription and push immediately.
     void follow(Subscriptions now) {
         if (now != subscriptions) {
             subscriptions = now;
@@ -62,7 +63,7 @@ final class ClientInstance {
         seenAtMs = nowMs;
     }
 
-    /// How long a client may be silent before it is forgotten, and what it pushed.
+    /// Returns how long a client may be inactive before it and its metrics expire.
     static long keptMs(int intervalMs) {
         return Math.max(KEPT_MS_MIN, (long) INTERVALS_KEPT * intervalMs);
     }
@@ -71,8 +72,8 @@ final class ClientInstance {
         return nowMs - seenAtMs >= keptMs(wanted.intervalMs());
     }
 
-    /// Whether the client may be told what it is asked for: once in an interval, and after errors
-    /// that only that can mend.
+    /// Whether a subscription request is allowed: once per interval, and after errors that only a
+    /// new subscription can fix.
     boolean mayAsk(long nowMs) {
         if (nowMs - Math.max(askedAtMs, pushedAtMs) >= wanted.intervalMs()) {
             askedAtMs = nowMs;
@@ -85,8 +86,8 @@ final class ClientInstance {
         return true;
     }
 
-    /// Whether the client may push: once in an interval, and once after it has asked, since clients
-    /// begin after a part of the interval. The last push of one that ends may come at any time.
+    /// Whether a push is allowed: once per interval, and once after a subscription request, since
+    /// clients start after a fraction of the interval. A terminating push is allowed at any time.
     boolean mayPush(boolean isLast, long nowMs) {
         if (askedAtMs > pushedAtMs || nowMs - pushedAtMs >= wanted.intervalMs()) {
             pushedAtMs = nowMs;
@@ -110,7 +111,7 @@ final class ClientInstance {
         lastError = error;
     }
 
-    /// Counts a push that was handed on, or was not.
+    /// Counts a push as exported or failed.
     void exported(boolean taken, long nanos) {
         if (taken) {
             exports++;

@@ -19,13 +19,14 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which clients push which metrics, and how much and how often they may. Remembers those
-/// that came last, until their connection ends or they are silent for three intervals.
+/// Decides which clients push which metrics, and enforces the limits on push size and frequency.
+/// Remembers the most recent clients until their connection closes or they are inactive for three
+/// intervals.
 ///
-/// Source: Kafka 4.3.1 ClientMetricsManager, in whose order requests are checked.
+/// Source: Kafka 4.3.1 ClientMetricsManager; requests are validated in the same order.
 @OwnedBy("its own monitor, which is not held during a callback")
 final class ClientInstances {
-    /// Clients choose their ids, so there may be any number. As many as Kafka remembers.
+    /// Clients choose their IDs, so the number must be bounded. The limit matches Kafka's.
     static final int INSTANCES_MAX = 16_384;
 
     private static final long SWEEP_MS = 10_000;
@@ -38,17 +39,17 @@ final class ClientInstances {
     private final Uuids ids;
     private final int pushBytesMax;
 
-    /// The one that was silent for longest comes first.
+    /// In access order: the least recently seen client comes first.
     private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75f, true);
 
-    /// Which client each open connection was used by last.
+    /// The client that last used each open connection.
     private final Map<String, Uuid> connections = new HashMap<>();
 
     private Subscriptions subscriptions = Subscriptions.NONE;
     private long sweptAtMs;
     private final Meter unknownSubscriptions;
 
-    /// @param pushBytesMax most bytes of one push, before and after decompression
+    /// @param pushBytesMax the size limit of one push, before and after decompression
     ClientInstances(Clock clock, RandomGenerator random, int pushBytesMax) {
         this.clock = clock;
         this.ids = new Uuids(random);
@@ -61,7 +62,7 @@ final class ClientInstances {
         subscriptions = now;
     }
 
-    /// Tells a client what it is asked for.
+    /// Returns a client's subscription.
     synchronized GetTelemetrySubscriptionsResponse ask(
             RequestContext context, GetTelemetrySubscriptionsRequest request) {
         Uuid asked = request.clientInstanceId();
@@ -82,7 +83,7 @@ final class ClientInstances {
                 .deltaTemporality(true);
     }
 
-    /// Decides whether a client may push now, and what it pushes.
+    /// Decides whether a client may push now, and which of its metrics are kept.
     synchronized Admission admit(RequestContext context, PushTelemetryRequest request) {
         Uuid id = request.clientInstanceId();
         if (id.isZero() || id.equals(Uuid.METADATA_TOPIC)) {
@@ -116,7 +117,7 @@ final class ClientInstances {
                 : ErrorCode.NONE;
     }
 
-    /// Notes what came of metrics that were admitted.
+    /// Records the result of exporting an admitted push.
     synchronized void exported(Uuid id, boolean taken, long nanos) {
         ClientInstance instance = instances.get(id);
         if (instance != null) {
@@ -158,16 +159,16 @@ final class ClientInstances {
         return id;
     }
 
-    /// Notes a connection through which clients come.
+    /// Registers a connection that carries telemetry requests.
     ///
-    /// @return whether it is new here, so that its end must be told
+    /// @return whether it is new, in which case the caller must report when it closes
     synchronized boolean connected(String connectionId) {
         return connections.putIfAbsent(connectionId, Uuid.ZERO) == null;
     }
 
-    /// Forgets the client of a connection that has ended.
+    /// Removes the client of a closed connection.
     ///
-    /// @return who that was; null where it has come back through another
+    /// @return the client's instance ID; null if it has since used another connection
     synchronized @Nullable Uuid disconnected(String connectionId) {
         Uuid id = connections.remove(connectionId);
         ClientInstance instance = id == null ? null : instances.get(id);

@@ -2,11 +2,12 @@ package dev.odradek.broker.telemetry;
 
 import java.util.Map;
 
-/// The newest value of one metric of a client.
+/// The latest value of one metric of a client.
 ///
-/// @param name as the client gave it, such as `org.apache.kafka.producer.connection.creation.rate`
-/// @param attributes of the client and of this metric, sorted by name; clients choose both texts
-/// @param isCounter whether the value only grows, from when the client began to push
+/// @param name as sent by the client, such as `org.apache.kafka.producer.connection.creation.rate`
+/// @param attributes the resource and metric attributes, sorted by name; clients choose both keys
+///   and values
+/// @param isCounter whether the value is monotonic, counted from the client's first push
 public record ClientMetric(
         PushingClient client,
         String name,

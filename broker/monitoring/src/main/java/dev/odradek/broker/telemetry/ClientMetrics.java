@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The metrics that clients push to this broker: who may push what, the user's classes that want
-/// it, and the newest values. Any thread, but for what is said otherwise.
+/// Manages the metrics that clients push to this broker: subscriptions, receiver plug-ins and the
+/// latest values. May be called on any thread unless stated otherwise.
 public final class ClientMetrics implements MetadataPublisher.Subscriber {
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(ClientMetrics.class));
@@ -42,14 +42,14 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     private final ClientInstances instances;
     private final LatestValues values;
 
-    /// What was counted of one client since it came. Source: the `client-metrics` group of Kafka's
-    /// broker metrics.
+    /// The counters of one client since it first appeared. Source: the `client-metrics` group of
+    /// Kafka's broker metrics.
     ///
-    /// @param throttled requests that came too early
-    /// @param exports pushes that were taken
-    /// @param exportErrors pushes that could not be read, or that a class of the user's refused
-    /// @param exportMs time that the first took, all together
-    /// @param exportMsMax the longest time of one
+    /// @param throttled requests that arrived too early
+    /// @param exports pushes that were accepted
+    /// @param exportErrors pushes that could not be decoded, or that a plug-in rejected
+    /// @param exportMs the total time spent on accepted pushes
+    /// @param exportMsMax the longest time spent on one push
     public record Counts(
             Uuid clientInstanceId,
             long throttled,
@@ -58,9 +58,9 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
             long exportMs,
             long exportMsMax) {}
 
-    /// @param pushBytesMax most bytes of one push, before and after decompression
-    /// @param valueBytesMax memory for the newest values, roughly
-    /// @param receivers gives null while no class of the user's wants what clients push
+    /// @param pushBytesMax the size limit of one push, before and after decompression
+    /// @param valueBytesMax the approximate memory limit for the latest values
+    /// @param receivers returns null while no plug-in receives client metrics
     public ClientMetrics(
             Clock clock,
             RandomGenerator random,
@@ -82,15 +82,15 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Tells a client what it is asked for; on the loop of its connection.
+    /// Returns a client's subscription. Called on the event loop of its connection.
     public GetTelemetrySubscriptionsResponse ask(
             RequestContext context, GetTelemetrySubscriptionsRequest request) {
         follow(context.connection());
         return instances.ask(context, request);
     }
 
-    /// Decides whether a client may push; on the loop of its connection. Its metrics, if it has
-    /// some, are then for [#take].
+    /// Decides whether a client may push. Called on the event loop of its connection. If it may,
+    /// any metrics are then passed to [#take].
     public Admission admit(RequestContext context, PushTelemetryRequest request) {
         follow(context.connection());
         return instances.admit(context, request);
@@ -107,10 +107,10 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Takes metrics that were admitted. May block, as classes of the user's do.
+    /// Exports the metrics of an admitted push. May block, because plug-ins do.
     ///
-    /// @return INVALID_RECORD when they cannot be read or somebody refuses them, as in Kafka, after
-    ///   which clients push no more
+    /// @return INVALID_RECORD if the metrics cannot be decoded or a plug-in rejects them, as in
+    ///   Kafka; clients then stop pushing
     public ErrorCode take(
             RequestContext context, PushTelemetryRequest request, Admission admission) {
         long fromNanos = clock.nanoTime();
@@ -144,7 +144,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         try {
             keep(push, admission);
         } catch (MalformedMetricsException e) {
-            // A class of the user's may know what they are.
+            // A plug-in may understand the format.
             if (plugged == null) {
                 unreadable(context, e);
                 return false;
@@ -153,7 +153,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         return true;
     }
 
-    /// Pushing needs no permission, so only metrics that a subscription requests are kept.
+    /// Pushing requires no permission, so only metrics that a subscription requests are kept.
     private void keep(Push push, Admission admission) {
         List<MetricsReader.Point> points =
                 MetricsReader.read(push.metrics()).stream()
@@ -172,12 +172,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         failures.error(
                 RateLimitedLog.failureKey("reading pushed metrics", cause),
                 () ->
-                        "Metrics that client "
-                                + LogText.quoted(context.clientId())
-                                + " at "
-                                + context.connection()
-                                + " pushed cannot be read: "
-                                + LogText.line(String.valueOf(cause.getMessage())));
+                        "Failed to decode metrics pushed by client " + LogText.quoted(context.clientId()) + " at " + context.connection() + ": " + LogText.line(String.valueOf(cause.getMessage())));
     }
 
     private byte[] decompressed(PushTelemetryRequest request) {
@@ -199,23 +194,23 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         return ByteBufUtil.getBytes(target);
     }
 
-    /// Tells the newest value of each metric of each client that has pushed not long ago.
+    /// Visits the latest value of each metric of each client that has pushed recently.
     public void forEach(Consumer<ClientMetric> visitor) {
         values.forEach(visitor);
     }
 
-    /// How many clients are remembered, as Kafka's `instance-count`.
+    /// The number of tracked clients, as in Kafka's `instance-count`.
     public int instanceCount() {
         return instances.count();
     }
 
-    /// Pushes with an id of a subscription that does not hold, since the start, as Kafka's
+    /// The pushes with an unknown subscription ID since startup, as in Kafka's
     /// `unknown-subscription-request-count`.
     public Meter unknownSubscriptionRequests() {
         return instances.unknownSubscriptions();
     }
 
-    /// What was counted of each client that is remembered.
+    /// The counters of each tracked client.
     public List<Counts> counts() {
         return instances.counts();
     }

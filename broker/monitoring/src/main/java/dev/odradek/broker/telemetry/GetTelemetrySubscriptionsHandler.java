@@ -8,7 +8,8 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.GetTelemetrySubscriptionsRequest;
 import dev.odradek.wire.message.GetTelemetrySubscriptionsResponse;
 
-/// GetTelemetrySubscriptions: which metrics a client is to push, and how often (KIP-714).
+/// Handles GetTelemetrySubscriptions, which returns the metrics that a client should push and how
+/// often (KIP-714).
 public final class GetTelemetrySubscriptionsHandler
         implements RequestHandler<
                 GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> {

@@ -14,20 +14,20 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What clients pushed last, for those who look now and then. Clients push what was added since
-/// their last push; here that is summed up again. A value that is not renewed goes after some
-/// intervals, and those of a client that has left after a minute.
+/// The latest values that clients pushed, for periodic scrapes. Clients push deltas, which are
+/// summed here. A value expires if it is not refreshed for a few intervals, and the values of a
+/// disconnected client expire after a minute.
 @OwnedBy("its own monitor, which is not held during a callback")
 final class LatestValues {
     private static final Logger log = LoggerFactory.getLogger(LatestValues.class);
 
-    /// Time for somebody to look at the last values of a client that has left.
+    /// Leaves time to scrape the final values of a disconnected client.
     private static final long KEPT_AFTER_END_MS = 60_000;
 
-    /// One client has this part of the memory at most.
+    /// One client may use at most the memory limit divided by this number.
     private static final int SHARES = 8;
 
-    // Objects and references, roughly.
+    // Approximate overhead of objects and references.
     private static final int CLIENT_BYTES = 400;
     private static final int VALUE_BYTES = 200;
     private static final int ATTRIBUTE_BYTES = 150;
@@ -35,7 +35,7 @@ final class LatestValues {
     private final Clock clock;
     private final long bytesMax;
 
-    /// The one that pushed longest ago comes first.
+    /// Ordered by last push, oldest first.
     private final Map<Uuid, OfClient> clients = new LinkedHashMap<>();
 
     private long bytes;
@@ -89,14 +89,14 @@ final class LatestValues {
         }
     }
 
-    /// @param bytesMax memory for all values, roughly; with more, those clients are forgotten that
-    ///   pushed longest ago
+    /// @param bytesMax the approximate memory limit for all values; beyond it, the clients with the
+    ///   oldest pushes are evicted
     LatestValues(Clock clock, long bytesMax) {
         this.clock = clock;
         this.bytesMax = bytesMax;
     }
 
-    /// @param keptMs how long a value counts that is not renewed
+    /// @param keptMs how long a value stays valid without being refreshed
     synchronized void put(PushingClient client, List<MetricsReader.Point> points, long keptMs) {
         long nowMs = clock.monotonicMs();
         OfClient known = clients.remove(client.instanceId());
@@ -133,14 +133,12 @@ final class LatestValues {
             bytes -= oldest.next().bytes;
             oldest.remove();
             warnOnce.warn(() ->
-                    ("Clients push more metrics than fit into %s MiB, so only those of the last"
-                                    + " %s clients are kept here: ask for fewer, or give the broker more"
-                                    + " heap")
+                    ("Client metrics exceed the limit of %s MiB, so only those of the %s" + " most recent clients are kept. Subscribe to fewer" + " metrics, or give the broker more heap")
                             .formatted(bytesMax >> 20, clients.size()));
         }
     }
 
-    /// Notes that a client will not push again.
+    /// Records that a client will not push again.
     synchronized void left(Uuid instanceId) {
         OfClient known = clients.get(instanceId);
         if (known != null) {

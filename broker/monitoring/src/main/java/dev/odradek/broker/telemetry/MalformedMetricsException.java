@@ -1,10 +1,10 @@
 package dev.odradek.broker.telemetry;
 
-/// Bytes that are no metrics.
+/// The payload is not a valid metrics message.
 final class MalformedMetricsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// @param at index of the byte where that showed
+    /// @param at the index of the byte at which the problem was detected
     MalformedMetricsException(String problem, int at) {
         super(problem + " at byte " + at, null, false, false);
     }

@@ -10,27 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Reads the gauges and sums of an OpenTelemetry `MetricsData`, which is all that Kafka's clients
-/// push; histograms and summaries are left out. Own code, since opentelemetry-proto and
-/// protobuf-java are 2.5 MB for what these few lines do, and bound neither the number of values nor
-/// their texts.
+/// Decodes the gauges and sums of an OpenTelemetry `MetricsData`, which is all that Kafka's clients
+/// push; histograms and summaries are skipped. Written here because opentelemetry-proto and
+/// protobuf-java would add 2.5 MB, and limit neither the number of values nor the length of
+/// strings.
 ///
 /// Source: opentelemetry-proto 1.0, metrics.proto, common.proto, resource.proto.
 final class MetricsReader {
-    /// A push has no more values than this, whatever its size; others are left out.
+    /// The maximum number of data points per push, regardless of its size. Further points are
+    /// skipped.
     static final int POINTS_MAX = 20_000;
 
-    /// A value with more attributes is left out, as is one with a longer text.
+    /// A data point with more attributes or a longer string is skipped.
     static final int ATTRIBUTES_MAX = 32;
 
     static final int TEXT_CHARS_MAX = 1024;
 
     private static final int TEMPORALITY_DELTA = 1;
 
-    /// A value of a metric.
+    /// A data point of a metric.
     ///
-    /// @param isDelta whether it says what was added since the client's last push
-    /// @param isCounter whether it never falls
+    /// @param isDelta whether the value is the change since the client's last push
+    /// @param isCounter whether the metric is monotonic
     record Point(
             String name,
             Map<String, String> attributes,
@@ -40,12 +41,12 @@ final class MetricsReader {
 
     private final List<Point> points = new ArrayList<>();
 
-    /// With those that are not taken.
+    /// Includes the points that are skipped as invalid.
     private int pointsSeen;
 
     private MetricsReader() {}
 
-    /// @throws MalformedMetricsException when the bytes are something else
+    /// @throws MalformedMetricsException if the bytes are not a valid `MetricsData`
     static List<Point> read(byte[] metricsData) {
         var reader = new MetricsReader();
         var data = new ProtobufReader(metricsData);
@@ -66,7 +67,7 @@ final class MetricsReader {
             if (message.is(1, BYTES)) {
                 attributes(message.message(), 1, resource);
             } else if (message.is(2, BYTES)) {
-                // The resource may stand behind them.
+                // Decoded later, because the resource may come after the scopes.
                 scopes.add(message.message());
             } else {
                 message.skip();
@@ -109,7 +110,7 @@ final class MetricsReader {
         }
     }
 
-    /// A Gauge or a Sum: the same with two more fields.
+    /// Decodes a Gauge or a Sum, which is a Gauge with two more fields.
     private void data(ProtobufReader message, String name, Map<String, String> resource) {
         List<ProtobufReader> values = new ArrayList<>();
         boolean isDelta = false;
@@ -170,7 +171,7 @@ final class MetricsReader {
         }
     }
 
-    /// The attributes of a message that has them in one of its fields.
+    /// Decodes the attributes in the given field of a message.
     private static void attributes(ProtobufReader message, int field, Map<String, String> target) {
         while (message.next()) {
             if (message.is(field, BYTES)) {
@@ -198,7 +199,7 @@ final class MetricsReader {
         }
     }
 
-    /// An AnyValue. Lists, maps and bytes become an empty text: no client has them.
+    /// Decodes an AnyValue. Lists, maps and bytes, which no client sends, become an empty string.
     private static String value(ProtobufReader message) {
         String value = "";
         while (message.next()) {

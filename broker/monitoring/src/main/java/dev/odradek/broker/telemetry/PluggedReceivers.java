@@ -1,9 +1,10 @@
 package dev.odradek.broker.telemetry;
 
-/// The user's classes that want what clients push. Any thread; they may block.
+/// The plug-ins that receive client metrics. Called on any thread; they may block.
 public interface PluggedReceivers {
-    /// Hands a push to each of them.
+    /// Passes a push to each plug-in.
     ///
-    /// @return false when one has failed, which is logged; those behind it have not seen the push
+    /// @return false if a plug-in failed, which is logged; later plug-ins have then not seen the
+    ///   push
     boolean take(Push push);
 }

@@ -2,9 +2,9 @@ package dev.odradek.broker.telemetry;
 
 import java.nio.charset.StandardCharsets;
 
-/// Walks through the fields of one protobuf message. A message within it gets a reader of its own,
-/// so that whoever reads decides how deep that goes, and a length never reaches beyond the message
-/// around it. Source: protobuf.dev, "Encoding".
+/// Iterates over the fields of one protobuf message. A nested message gets its own reader, so the
+/// caller controls the nesting depth, and a length never reaches beyond the enclosing message.
+/// Source: protobuf.dev, "Encoding".
 final class ProtobufReader {
     static final int VARINT = 0;
     static final int FIXED64 = 1;
@@ -29,9 +29,9 @@ final class ProtobufReader {
         this.end = end;
     }
 
-    /// Goes to the next field, whose value must then be read or skipped.
+    /// Advances to the next field, whose value must then be read or skipped.
     ///
-    /// @return false at the end
+    /// @return false at the end of the message
     boolean next() {
         if (at == end) {
             return false;
@@ -40,13 +40,13 @@ final class ProtobufReader {
         field = (int) (tag >>> 3);
         type = (int) (tag & 7);
         if (field == 0 || tag >>> 32 != 0) {
-            throw malformed("a field without a number");
+            throw malformed("invalid field number");
         }
         return true;
     }
 
-    /// Whether the field is this one. One of another type counts as unknown, as for every reader of
-    /// protobuf.
+    /// Whether the current field has this number and wire type. As in any protobuf reader, a field
+    /// with another type counts as unknown.
     boolean is(int number, int ofType) {
         return field == number && type == ofType;
     }
@@ -55,7 +55,7 @@ final class ProtobufReader {
         long value = 0;
         for (int i = 0; i < VARINT_BYTES_MAX; i++) {
             if (at == end) {
-                throw malformed("a number is cut off");
+                throw malformed("truncated varint");
             }
             byte next = bytes[at++];
             value |= (long) (next & 0x7F) << (7 * i);
@@ -63,7 +63,7 @@ final class ProtobufReader {
                 return value;
             }
         }
-        throw malformed("a number does not end");
+        throw malformed("varint is too long");
     }
 
     long fixed64() {
@@ -96,22 +96,22 @@ final class ProtobufReader {
             case FIXED64 -> advance(Long.BYTES);
             case BYTES -> advance(length());
             case FIXED32 -> advance(Integer.BYTES);
-            default -> throw malformed("a field of type " + type);
+            default -> throw malformed("unsupported wire type " + type);
         }
     }
 
     private int length() {
         long length = varint();
         if (length < 0 || length > end - at) {
-            throw malformed("a length of " + Long.toUnsignedString(length) + " bytes");
+            throw malformed("invalid length of " + Long.toUnsignedString(length) + " bytes");
         }
         return (int) length;
     }
 
-    /// @return where the bytes begin that were passed
+    /// @return the index of the first skipped byte
     private int advance(int length) {
         if (length > end - at) {
-            throw malformed("a value is cut off");
+            throw malformed("truncated value");
         }
         int from = at;
         at += length;

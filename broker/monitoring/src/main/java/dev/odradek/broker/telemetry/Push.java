@@ -3,11 +3,11 @@ package dev.odradek.broker.telemetry;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.codec.Uuid;
 
-/// What a client has pushed.
+/// One push of metrics from a client.
 ///
-/// @param terminating whether the client ends, and this is its last push
-/// @param intervalMs how often it is asked to push
-/// @param metrics an OpenTelemetry `MetricsData` in protobuf, decompressed; nobody changes it
+/// @param terminating whether the client is shutting down and this is its last push
+/// @param intervalMs the client's push interval
+/// @param metrics a decompressed OpenTelemetry `MetricsData` in protobuf; must not be modified
 public record Push(
         RequestContext request,
         Uuid clientInstanceId,

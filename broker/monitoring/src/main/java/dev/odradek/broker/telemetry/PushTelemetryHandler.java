@@ -11,13 +11,13 @@ import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.PushTelemetryRequest;
 import dev.odradek.wire.message.PushTelemetryResponse;
 
-/// PushTelemetry: takes the metrics of a client (KIP-714).
+/// Handles PushTelemetry, which carries the metrics of a client (KIP-714).
 public final class PushTelemetryHandler
         implements RequestHandler<PushTelemetryRequest, PushTelemetryResponse> {
     private final ClientMetrics metrics;
     private final WorkerPool workers;
 
-    /// @param workers read the metrics and ask classes of the user's, which may block
+    /// @param workers decode the metrics and call the plug-ins, which may block
     public PushTelemetryHandler(ClientMetrics metrics, WorkerPool workers) {
         this.metrics = metrics;
         this.workers = workers;

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of a client that pushes metrics, or asks which. Clients choose most of it, so long
-/// texts are cut.
+/// The identity of a client that pushes metrics or requests a subscription. Clients choose most of
+/// these values, so long strings are truncated.
 ///
-/// @param instanceId told apart by it; new with each start of a client
+/// @param instanceId identifies the client; new with each client start
 /// @param clientId at most 1024 characters
 /// @param software name and version, at most 1024 characters each
-/// @param port of the client; 0 where it is not known
+/// @param port the client's port; 0 if unknown
 public record PushingClient(
         Uuid instanceId, String clientId, ClientSoftware software, String address, int port) {
     private static final int TEXT_CHARS_MAX = 1024;
@@ -34,7 +34,8 @@ public record PushingClient(
         return text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) : text;
     }
 
-    /// Whether all conditions are true of this client; one that takes for ever is not.
+    /// Whether this client satisfies all match patterns. A pattern that exceeds its evaluation
+    /// limit does not match.
     boolean isMeantBy(Map<String, Pattern> match) {
         var patient = new PatientText();
         for (Map.Entry<String, Pattern> condition : match.entrySet()) {

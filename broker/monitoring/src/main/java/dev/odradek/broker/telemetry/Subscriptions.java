@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/// All subscriptions to client metrics at one time. Immutable; each change makes another one, which
-/// equals none before it.
+/// An immutable snapshot of all client metrics subscriptions. Each change creates a new instance,
+/// which is not equal to any earlier one.
 final class Subscriptions {
     static final Subscriptions NONE = new Subscriptions(List.of());
 
@@ -30,17 +30,18 @@ final class Subscriptions {
                         .toList());
     }
 
-    /// What a client is asked for.
+    /// The effective subscription of one client.
     ///
-    /// @param id changes with what is asked; any broker gives the same
-    /// @param metrics prefixes of names; empty for none
+    /// @param id changes with the subscription's content; the same on every broker
+    /// @param metrics the metric name prefixes; empty for none
     record Wanted(int id, List<String> metrics, int intervalMs) {}
 
-    /// What all subscriptions together want of a client.
+    /// Merges all subscriptions that match a client.
     ///
     /// Source: Kafka 4.3.1 ClientMetricsManager.createClientInstance, computeSubscriptionId.
     Wanted of(PushingClient client) {
-        // The order of a HashSet is part of the id, by which a client may go on at a Kafka node.
+        // The ID depends on HashSet iteration order, and must match Kafka's so that a client can
+        // switch to a Kafka broker.
         Set<String> metrics = new HashSet<>();
         int intervalMs = ClientMetricsSettings.INTERVAL_MS.defaultValue();
         for (ClientMetricsConfig each : all) {

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The broker's metrics about the clients that push telemetry.
+/// Registers the broker's metrics about the clients that push telemetry.
 public final class TelemetryGauges {
     private TelemetryGauges() {}
 

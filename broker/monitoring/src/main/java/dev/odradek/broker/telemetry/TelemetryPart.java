@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Client telemetry (KIP-714): the subscriptions of clients, and the metrics that they push.
 public final class TelemetryPart implements NodePart {
-    /// The latest values of all clients take at most this fraction of the heap.
+    /// The latest values of all clients use at most the heap size divided by this number.
     private static final int HEAP_SHARE = 16;
 
     private final ClientMetrics clients;

@@ -1,10 +1,10 @@
-/// Metrics that clients push to brokers (KIP-714): who is asked for which, how much and how often
-/// they may push, and what they pushed last.
+/// Client metrics pushed to brokers (KIP-714): the subscriptions that apply to each client, the
+/// limits on push size and frequency, and the latest values.
 ///
 /// Files: none.
 ///
-/// Threads: any. Requests come on the event loops of their connections, changed subscriptions on
-/// the metadata queue, and what was pushed is read on threads of its own.
+/// Threads: any. Requests arrive on the event loops of their connections, subscription changes on
+/// the metadata queue, and payloads are decoded on dedicated threads.
 @NullMarked
 package dev.odradek.broker.telemetry;
 

@@ -8,18 +8,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/// Objects of the classes that Apache Kafka's broker counts with, which count nothing themselves:
-/// whoever reads one reads the node. They are in the library's own package because only there its
-/// classes can be extended.
+/// Read-only views of the node's metrics, as instances of the Yammer classes that Apache Kafka's
+/// broker uses. They record nothing themselves. They are in the library's package because its
+/// classes can be extended only there.
 ///
-/// JMX has the node's metrics already, so the library's [JmxReporter] does not see these.
+/// JMX already has the node's metrics, so the views are hidden from the library's [JmxReporter].
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 public final class Views {
-    /// Where a view has its values from.
+    /// Supplies the values of a view.
     public interface Source {
-        /// @param attribute as JMX names it, such as `OneMinuteRate`
+        /// @param attribute the JMX attribute name, such as `OneMinuteRate`
         Object read(String attribute);
 
         /// @param quantile from 0 to 1
@@ -30,7 +30,7 @@ public final class Views {
         }
     }
 
-    /// Is asked for a thread that counts on, which a view has no use for.
+    /// A no-op executor for the library's tick task, which a view does not need.
     private static final ScheduledExecutorService NO_THREAD =
             (ScheduledExecutorService)
                     Proxy.newProxyInstance(
@@ -40,7 +40,7 @@ public final class Views {
 
     private Views() {}
 
-    /// Adds a view to `registry`, unless that has a metric of the same name.
+    /// Adds a view to `registry`, unless it already has a metric with that name.
     public static void add(MetricsRegistry registry, MetricName name, Metric view) {
         var _ = registry.getOrAdd(name, view);
     }
@@ -273,7 +273,7 @@ public final class Views {
         }
     }
 
-    /// Of values that are not kept one by one.
+    /// A snapshot that queries quantiles from the source, since individual values are not kept.
     private static final class Quantiles extends Snapshot {
         private final Source source;
 
@@ -288,7 +288,7 @@ public final class Views {
         }
     }
 
-    /// What a histogram keeps where the node does.
+    /// An empty sample, because the node's own histogram holds the values.
     private static final class NoSample implements Sample {
         @Override
         public void clear() {}

@@ -15,19 +15,19 @@ import dev.odradek.groups.assignor.Assignor;
 import java.util.List;
 import java.util.Map;
 
-/// Makes users' classes into parts of a node. The only implementation is linked with Kafka's
-/// interfaces; this one is public since another class loader has that.
+/// Adapts plug-ins to the node's interfaces. The only implementation links against Kafka's
+/// interfaces and is loaded by another class loader, which is why this interface is public.
 public interface Adapters extends AutoCloseable {
-    /// @param settings of the properties file, which the class is told
+    /// @param settings the properties file's settings, which are passed to the plug-in
     TopicPolicy topicPolicy(PluginClass named, Map<String, String> settings);
 
     /// @param settings as for [#topicPolicy]
     ConfigPolicy configPolicy(PluginClass named, Map<String, String> settings);
 
-    /// @param role of the node for which it decides
+    /// @param role the role of the node that the authorizer serves
     PluggedAuthorizer authorizer(PluginClass named, BrokerConfig config, ListenerRole role);
 
-    /// An object for one listener.
+    /// Creates a principal builder instance for one listener.
     PrincipalBuilder principalBuilder(PluginClass named, BrokerConfig config, String listener);
 
     PluggedSasl sasl(BrokerConfig config);
@@ -36,27 +36,28 @@ public interface Adapters extends AutoCloseable {
 
     PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings);
 
-    /// One of `group.consumer.assignors`.
+    /// Creates an assignor listed in `group.consumer.assignors`.
     Assignor assignor(PluginClass named, Map<String, String> settings);
 
-    /// Reporters that are not started yet.
+    /// Returns the metrics reporters, which are not started yet.
     PluggedReporters reporters(ReportedNode node);
 
-    /// Looks whether the class of a reporter can be loaded.
+    /// Checks that a reporter class can be loaded.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot, or is none
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if it cannot be loaded or
+    ///   is not a reporter
     void checkReporter(PluginClass named);
 
-    /// Registers those of `security.providers` in this JVM, first ones first.
+    /// Registers the providers of `security.providers` in this JVM, in order of preference.
     void addSecurityProviders(List<PluginClass> named, BrokerConfig config);
 
-    /// @param parameters what the class is told
+    /// @param parameters passed to the config provider
     ValueSource valueSource(PluginClass named, Map<String, String> parameters);
 
-    /// Tells the classes that can be reconfigured what was changed at run time, reporters apart.
+    /// Passes a dynamic config update to the reconfigurable plug-ins, except reporters.
     void settings(BrokerConfig changed);
 
-    /// Closes what it made, value sources apart.
+    /// Closes all created plug-ins, except value sources.
     @Override
     void close();
 }

@@ -4,17 +4,18 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.telemetry.PluggedReceivers;
 import org.jspecify.annotations.Nullable;
 
-/// The user's classes that are told of the node's metrics.
+/// The metrics reporter plug-ins of a node.
 public interface PluggedReporters {
-    /// Makes them, before the node takes part in anything.
+    /// Creates the reporters, before the node joins the cluster.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when one cannot be used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a reporter cannot be
+    ///   used
     void start(BrokerConfig config);
 
-    /// Makes and closes them as settings that were changed at run time want it, later and on a
-    /// thread of their own.
+    /// Creates and closes reporters to match a dynamic config update, asynchronously on their own
+    /// thread.
     void settings(BrokerConfig changed);
 
-    /// Those that want what clients push; null where there is none.
+    /// Returns the reporters that receive client metrics, or null if there are none.
     @Nullable PluggedReceivers receivers();
 }

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A class of the user's.
+/// The name of a plug-in class.
 ///
-/// @param setting that names it
+/// @param setting the setting that names the class
 public record PluginClass(String setting, String name) {
-    /// @return null where the setting names none
+    /// @return null if the setting names no class
     static @Nullable PluginClass of(BrokerConfig config, Setting<@Nullable String> setting) {
         String name = config.get(setting);
         return name == null ? null : new PluginClass(setting.name(), name);
     }
 
-    /// Those of a setting that names several.
+    /// Returns the classes in a list-valued setting.
     ///
-    /// @param names separated by commas; null for none
+    /// @param names comma-separated class names; null for none
     static List<PluginClass> ofList(String setting, @Nullable String names) {
         return names == null
                 ? List.of()
@@ -31,15 +31,15 @@ public record PluginClass(String setting, String name) {
                         .toList();
     }
 
-    /// Those of a setting that names several.
+    /// Returns the classes in a list-valued setting.
     public static List<PluginClass> all(Setting<List<String>> setting, BrokerConfig config) {
         return config.get(setting).stream()
                 .map(name -> new PluginClass(setting.name(), name))
                 .toList();
     }
 
-    /// Those of `metric.reporters`, without Kafka's own for JMX that is there by default: JMX has
-    /// the node's metrics anyway.
+    /// Returns the classes in `metric.reporters`, except Kafka's default JMX reporter, because JMX
+    /// already has the node's metrics.
     public static List<PluginClass> reporters(BrokerConfig config) {
         Setting<List<String>> setting = MetricSettings.METRIC_REPORTERS;
         return all(setting, config).stream()
@@ -47,7 +47,7 @@ public record PluginClass(String setting, String name) {
                 .toList();
     }
 
-    /// Why the node cannot start with it.
+    /// Returns the exception for a problem with this class that prevents startup.
     public InvalidSettingException refusal(String problem) {
         return InvalidSettingException.of(setting, name, problem);
     }

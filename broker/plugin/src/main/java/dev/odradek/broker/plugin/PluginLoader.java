@@ -17,25 +17,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Loads the classes of users, those of Apache Kafka that they need, and the packages of ours that
-/// are linked with both. A user's class finds what it would find in Kafka, and neither sees the
-/// node's own libraries nor can replace one.
+/// Loads plug-ins, the Apache Kafka classes that they need, and the Odradek packages that link
+/// against both. A plug-in finds the classes that it would find in Kafka, and can neither see nor
+/// replace the node's own libraries.
 final class PluginLoader extends URLClassLoader {
     static {
         registerAsParallelCapable();
     }
 
-    /// Folder with Apache Kafka's jars; the start script says it.
+    /// The directory with Apache Kafka's jars, set by the start script.
     private static final String KAFKA_PROPERTY = "odradek.kafka.jars";
 
     private static final String KAFKA_PACKAGE = "dev.odradek.broker.plugin.kafka.";
     private static final String LOG4J_PACKAGE = "dev.odradek.broker.plugin.log4j.";
 
     private static final String FETCH_JARS =
-            ", which are not here yet: run bin/kafka-topics.sh --version once, then start again";
+            ", which have not been downloaded yet: run bin/kafka-topics.sh --version once, then" + " restart";
 
-    /// What users' classes share with the node: the interfaces between both with the persistent
-    /// maps in them, the log, and compression, whose native libraries a process can load only once.
+    /// The packages that plug-ins share with the node: the interfaces between them and the
+    /// persistent maps that those use, logging, and compression, whose native libraries a process
+    /// can load only once.
     private static final List<String> SHARED =
             List.of(
                     "dev.odradek.",
@@ -45,8 +46,8 @@ final class PluginLoader extends URLClassLoader {
                     "net.jpountz.",
                     "org.xerial.snappy.");
 
-    /// The registry of metrics that agents for Apache Kafka's broker read. The JVM loads agents
-    /// like the node, so they look for it in the class path.
+    /// The packages of the metrics registry that agents for Apache Kafka's broker read. The JVM
+    /// loads agents with the node's class loader, so they look for the registry on the class path.
     private static final List<String> OF_AGENTS =
             List.of("com.yammer.metrics.", "org.apache.kafka.server.metrics.");
 
@@ -54,20 +55,21 @@ final class PluginLoader extends URLClassLoader {
 
     private final boolean hasAgents = hasAgentsForKafka();
 
-    /// @param places jars and folders of classes
+    /// @param places jars and class directories
     PluginLoader(List<URL> places) {
         super(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
-    /// Whether there may be an agent that reads the metrics of Apache Kafka's broker within its
-    /// process: whoever runs one has added the jar with their registry to the class path.
+    /// Whether an in-process agent may be reading Apache Kafka's broker metrics. Operators who run
+    /// one have added the jar with the registry to the class path.
     static boolean hasAgentsForKafka() {
         return System.getProperty("java.class.path", "").contains("kafka-server-common-")
                 && ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .anyMatch(option -> option.startsWith("-javaagent:"));
     }
 
-    /// Kafka's jars, then what the class path has beside the node's own.
+    /// Returns a loader over Kafka's jars, followed by the class path entries that are not the
+    /// node's own.
     static PluginLoader ofThisProcess() {
         Path ours = Path.of(ownPlace());
         Path oursAll = Files.isDirectory(ours) ? ours : ours.getParent();
@@ -93,9 +95,9 @@ final class PluginLoader extends URLClassLoader {
         return new PluginLoader(places);
     }
 
-    /// The jar or the folder that has this class. The class itself may name another: that of an AOT
-    /// cache names the place where the cache was made. It is asked where it has no file of its own,
-    /// as in the broker of a test.
+    /// Returns the jar or directory that contains this class. The code source is only a fallback
+    /// for a class without its own file, as in the test broker, because with an AOT cache it names
+    /// the location where the cache was built.
     private static URI ownPlace() {
         String file = PluginLoader.class.getName().replace('.', '/') + ".class";
         URL found = NODE.getResource(file);
@@ -128,14 +130,14 @@ final class PluginLoader extends URLClassLoader {
             try {
                 return NODE.loadClass(name);
             } catch (ClassNotFoundException _) {
-                // A part of such a library that the node does without.
+                // The node does not ship this part of the library.
             }
         }
         return super.loadClass(name, resolve);
     }
 
-    /// @param first the class for which they are needed
-    /// @throws InvalidSettingException when Apache Kafka's jars are not there
+    /// @param first the first plug-in that needs the adapters, for the error message
+    /// @throws InvalidSettingException if Apache Kafka's jars are missing
     Adapters adapters(PluginClass first) {
         try {
             loadClass("org.apache.kafka.common.Configurable");
@@ -146,17 +148,17 @@ final class PluginLoader extends URLClassLoader {
             return (Adapters)
                     loadClass(KAFKA_PACKAGE + "KafkaAdapters").getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the broker's jar is not complete", e);
+            throw new IllegalStateException("The broker's jar is incomplete", e);
         }
     }
 
-    /// Has log4j follow the logging configuration of the user's.
+    /// Loads the custom logging configuration with log4j.
     ///
-    /// @param changed called whenever the user has edited it
+    /// @param changed called whenever the configuration file changes
     ConfiguredLog log(Runnable changed) throws UnusableConfigurationException {
         Thread thread = Thread.currentThread();
         ClassLoader usual = thread.getContextClassLoader();
-        // There log4j looks for its own parts, and for appenders of the user's.
+        // Log4j finds its own components and custom appenders through the context class loader.
         thread.setContextClassLoader(this);
         try {
             loadClass("org.apache.logging.log4j.core.LoggerContext");
@@ -167,7 +169,7 @@ final class PluginLoader extends URLClassLoader {
         } catch (ClassNotFoundException _) {
             throw new UnusableConfigurationException("it needs log4j's jars" + FETCH_JARS);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the broker's jar is not complete", e);
+            throw new IllegalStateException("The broker's jar is incomplete", e);
         } finally {
             thread.setContextClassLoader(usual);
         }

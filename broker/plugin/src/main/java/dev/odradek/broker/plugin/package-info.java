@@ -1,9 +1,8 @@
-/// Classes of the user's with Apache Kafka's interfaces, which settings name: how they are found,
-/// made and closed. Each becomes a part that another package asks for by an interface of its own,
-/// so that nothing else of a node sees Kafka's classes, or waits for them at a start that names
-/// none.
+/// Finds, creates and closes the plug-ins named in the configuration, which implement Apache
+/// Kafka's interfaces. Each is adapted to an interface of the package that uses it, so the rest of
+/// the node never sees Kafka's classes, and a startup without plug-ins never loads them.
 ///
-/// Files: Apache Kafka's jars, and those that users put on the class path.
+/// Files: Apache Kafka's jars, and the jars that users add to the class path.
 ///
 /// Threads: any.
 @NullMarked

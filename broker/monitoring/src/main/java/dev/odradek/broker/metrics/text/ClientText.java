@@ -11,20 +11,21 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// What clients have pushed to this broker (KIP-714). They choose names and labels: a prefix keeps
-/// them from those of the node, and what the format does not allow becomes `_`.
+/// Writes the metrics that clients have pushed to this broker (KIP-714). Clients choose the names
+/// and labels, so a prefix separates them from the node's metrics, and invalid characters become
+/// `_`.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ClientText {
     private static final String PREFIX = "client_";
     private static final Pattern FORBIDDEN = Pattern.compile("[^a-zA-Z0-9_]");
 
-    /// Labels that begin so belong to Prometheus.
+    /// Prometheus reserves labels with this prefix.
     private static final String RESERVED = "__";
 
     private final Consumer<Consumer<ClientMetric>> metrics;
 
-    /// @param metrics shows the newest values to whom it is given
+    /// @param metrics passes the latest values to the given consumer
     public ClientText(Consumer<Consumer<ClientMetric>> metrics) {
         this.metrics = metrics;
     }
@@ -52,7 +53,8 @@ public final class ClientText {
         }
     }
 
-    /// Who the client is comes from its requests: it does not say so itself, or could say anything.
+    /// The client ID and instance ID come from the request, and take precedence over pushed
+    /// attributes, which are untrusted.
     private static Map<String, String> labels(ClientMetric metric) {
         Map<String, String> labels = new LinkedHashMap<>();
         labels.put("client_id", metric.client().clientId());

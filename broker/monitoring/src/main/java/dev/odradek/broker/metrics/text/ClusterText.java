@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Topics, and the consumer groups that this broker coordinates.
+/// Writes the metrics of topics and of the consumer groups that this broker coordinates.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ClusterText {
     private static final Logger log = LoggerFactory.getLogger(ClusterText.class);
     private static final long GROUPS_MS_MAX = 5_000;
@@ -29,10 +29,11 @@ public final class ClusterText {
     private final RemoteEnds remoteEnds;
     private final Clock clock;
 
-    /// Of the last scrape; one entry for each place where a group is behind.
+    /// Record timestamps from the last scrape, with one entry for each position at which a group is
+    /// lagging.
     private volatile Map<GroupProgress.Position, Long> times = Map.of();
 
-    /// @param groups asked for what groups have committed, on its own threads
+    /// @param groups queried for the committed offsets, on its own threads
     public ClusterText(
             int brokerId,
             Supplier<ClusterImage> image,
@@ -67,9 +68,7 @@ public final class ClusterText {
             Thread.currentThread().interrupt();
         } catch (TimeoutException _) {
             log.warn(
-                    "The group coordinator is too busy to tell of consumers' lag within {} ms;"
-                            + " this scrape goes without",
-                    GROUPS_MS_MAX);
+                    "Timed out after {} ms waiting for the group coordinator; this scrape omits" + " consumer lag", GROUPS_MS_MAX);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }

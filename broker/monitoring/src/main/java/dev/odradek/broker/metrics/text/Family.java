@@ -3,16 +3,17 @@ package dev.odradek.broker.metrics.text;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// All series of one name, which the format wants together: their lines come between the creation
-/// of this family and of the next. Without a line there is no heading either.
+/// A metric family: all series with one name, which the format requires to be contiguous. Its lines
+/// must be added before the next family is created. The header is written only if there is at least
+/// one line.
 final class Family {
     private final TextWriter out;
     private final byte[] heading;
     private final Line line;
     private boolean begun;
 
-    /// @param help for people
-    /// @param labels in the order in which the values come
+    /// @param help the HELP text
+    /// @param labels the label names, in the order in which their values are passed
     Family(TextWriter out, String name, SeriesType type, String help, String... labels) {
         this.out = out;
         this.heading = heading(name, type, help);
@@ -35,7 +36,7 @@ final class Family {
         line.write(out, number, values);
     }
 
-    /// @param lines of one partition at least
+    /// @param lines must contain at least one partition
     void addAll(PartitionLines lines, int column) {
         begin();
         lines.write(out, line, column);

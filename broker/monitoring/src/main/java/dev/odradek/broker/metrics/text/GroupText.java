@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// How far consumers are behind, under the names of kafka_exporter, for the groups that this broker
-/// coordinates. A partition's end is that of its replica here; where there is none, its leader has
-/// been asked.
+/// Writes consumer lag under the names of kafka_exporter, for the groups that this broker
+/// coordinates. A partition's end offset comes from the local replica, or from its leader if there
+/// is no local replica.
 final class GroupText {
     private static final long UNKNOWN = -1;
     private static final double MS = 1e3;
@@ -26,24 +26,24 @@ final class GroupText {
     private final Map<GroupProgress.Position, Long> knownTimes;
     private final Map<GroupProgress.Position, Long> times = new HashMap<>();
 
-    /// Ends and times that were looked up; many groups read the same partitions.
+    /// The end offsets looked up in this scrape. Many groups read the same partitions.
     private final Map<TopicPartition, Long> ends = new HashMap<>();
 
-    /// How a group stands in a partition.
+    /// A group's offset and lag in one partition.
     ///
-    /// @param lag in records; [#UNKNOWN] where the end is not known
-    /// @param lagMs age of the next record to read; [#UNKNOWN] without a replica here
+    /// @param lag in records; [#UNKNOWN] if the end offset is unknown
+    /// @param lagMs the age of the next record to read; [#UNKNOWN] without a local replica
     private record Standing(
             String groupId, String topic, String partition, long offset, long lag, long lagMs) {}
 
-    /// A group in all partitions of a topic.
+    /// A group's totals over all partitions of a topic.
     ///
-    /// @param lag [#UNKNOWN] where that of one partition is
+    /// @param lag [#UNKNOWN] if the lag of any partition is unknown
     private record Total(String groupId, String topic, long offset, long lag) {}
 
-    /// @param nowMs wall time
-    /// @param knownTimes what [#times] was before: a consumer that stands still costs one look at
-    ///   the disk, not one for each scrape
+    /// @param nowMs the wall-clock time
+    /// @param knownTimes the [#times] of the previous scrape, so that a stalled consumer costs one
+    ///   disk read instead of one per scrape
     GroupText(
             Function<TopicPartition, @Nullable Partition> hosted,
             long nowMs,
@@ -53,7 +53,7 @@ final class GroupText {
         this.knownTimes = knownTimes;
     }
 
-    /// @param elsewhere tells the ends of partitions that have no replica here
+    /// @param elsewhere returns the end offsets of partitions without a local replica
     void write(
             List<GroupProgress> groups,
             Function<Collection<TopicPartition>, Map<TopicPartition, Long>> elsewhere,
@@ -77,13 +77,13 @@ final class GroupText {
             }
             totals.addAll(byTopic.values());
         }
-        var members = family(out, "members", "Members of a group", "consumergroup");
+        var members = family(out, "members", "Number of members in the group", "consumergroup");
         groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
-        each(out, standings, "current_offset", "Next offset to read", Standing::offset);
-        each(out, standings, "lag", "Records that are not read yet", Standing::lag);
+        each(out, standings, "current_offset", "Committed offset of the group in the partition", Standing::offset);
+        each(out, standings, "lag", "Number of records in the partition that the group has not consumed", Standing::lag);
         seconds(out, standings);
-        sums(out, totals, "current_offset_sum", "Next offsets of a topic, summed", Total::offset);
-        sums(out, totals, "lag_sum", "Records of a topic that are not read yet", Total::lag);
+        sums(out, totals, "current_offset_sum", "Sum of the group's committed offsets in the topic", Total::offset);
+        sums(out, totals, "lag_sum", "Number of records in the topic that the group has not consumed", Total::lag);
     }
 
     private void findEnds(
@@ -111,7 +111,7 @@ final class GroupText {
     private Standing standing(String groupId, GroupProgress.Position position) {
         TopicPartition partition = position.partition();
         Long end = ends.get(partition);
-        // A commit may be newer than the end that was looked up.
+        // A commit may be newer than the end offset that was looked up.
         long lag = end == null ? UNKNOWN : Math.max(0, end - position.offset());
         return new Standing(
                 groupId,
@@ -127,7 +127,7 @@ final class GroupText {
         if (here == null) {
             return UNKNOWN;
         }
-        // What retention has deleted will not be read.
+        // Records that retention has deleted will never be read.
         var next =
                 new GroupProgress.Position(
                         partition, Math.max(offset, here.log().logStartOffset()));
@@ -147,12 +147,12 @@ final class GroupText {
             times.put(next, writtenMs);
             return Math.max(0, nowMs - writtenMs);
         } catch (LogFailureException _) {
-            // The log has told of it; there is no time without it.
+            // The log has already reported the failure.
             return UNKNOWN;
         }
     }
 
-    /// When the records were written that groups read next, where they are behind.
+    /// The timestamp of the next record to read, for each position at which a group is lagging.
     Map<GroupProgress.Position, Long> times() {
         return times;
     }
@@ -186,7 +186,7 @@ final class GroupText {
                 family(
                         out,
                         "lag_seconds",
-                        "Age of the next record to read",
+                        "Age in seconds of the next record that the group will consume",
                         "consumergroup",
                         "topic",
                         "partition");

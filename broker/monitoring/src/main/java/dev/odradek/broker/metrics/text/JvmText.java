@@ -9,23 +9,23 @@ import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/// The process, under the names that the JMX exporter has for it. Left out is what costs a stop of
-/// all threads, such as their states.
+/// Writes JVM and process metrics under the names of the Prometheus JMX exporter. Metrics that
+/// require stopping all threads, such as thread states, are omitted.
 final class JvmText {
     private static final double MS = 1e3;
     private static final double NANOS = 1e9;
 
     private JvmText() {}
 
-    /// A figure that the heap, what is beside it, and each pool have.
+    /// A memory size that is reported for the heap, the non-heap area and each pool.
     private record Size(String name, String help, ToLongFunction<MemoryUsage> of) {}
 
     private static final List<Size> SIZES =
             List.of(
-                    new Size("used", "Bytes in use", MemoryUsage::getUsed),
-                    new Size("committed", "Bytes taken from the system", MemoryUsage::getCommitted),
-                    new Size("max", "Bytes at most; -1 without a limit", MemoryUsage::getMax),
-                    new Size("init", "Bytes at the start", MemoryUsage::getInit));
+                    new Size("used", "Used memory in bytes", MemoryUsage::getUsed),
+                    new Size("committed", "Committed memory in bytes", MemoryUsage::getCommitted),
+                    new Size("max", "Maximum memory in bytes; -1 if unlimited", MemoryUsage::getMax),
+                    new Size("init", "Initial memory in bytes", MemoryUsage::getInit));
 
     static void write(TextWriter out) {
         memory(out);
@@ -56,17 +56,17 @@ final class JvmText {
         }
         List<BufferPoolMXBean> buffers =
                 ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
-        var used = gauge(out, "jvm_buffer_pool_used_bytes", "Bytes of buffers in use", "pool");
+        var used = gauge(out, "jvm_buffer_pool_used_bytes", "Memory used by the buffer pool in bytes", "pool");
         buffers.forEach(pool -> used.add(pool.getMemoryUsed(), pool.getName()));
-        var capacity = gauge(out, "jvm_buffer_pool_capacity_bytes", "Bytes of buffers", "pool");
+        var capacity = gauge(out, "jvm_buffer_pool_capacity_bytes", "Total capacity of the buffer pool in bytes", "pool");
         buffers.forEach(pool -> capacity.add(pool.getTotalCapacity(), pool.getName()));
-        var count = gauge(out, "jvm_buffer_pool_used_buffers", "Buffers", "pool");
+        var count = gauge(out, "jvm_buffer_pool_used_buffers", "Number of buffers in the pool", "pool");
         buffers.forEach(pool -> count.add(pool.getCount(), pool.getName()));
     }
 
     private static void collections(TextWriter out) {
         String name = "jvm_gc_collection_seconds";
-        out.bytes(Family.heading(name, SeriesType.SUMMARY, "Time spent on collecting garbage"));
+        out.bytes(Family.heading(name, SeriesType.SUMMARY, "Time spent in garbage collection in seconds"));
         var count = new Line(name + "_count", List.of("gc"), "");
         var sum = new Line(name + "_sum", List.of("gc"), "");
         for (GarbageCollectorMXBean each : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -77,20 +77,20 @@ final class JvmText {
 
     private static void threadsAndClasses(TextWriter out) {
         var threads = ManagementFactory.getThreadMXBean();
-        gauge(out, "jvm_threads_current", "Threads").add(threads.getThreadCount());
-        gauge(out, "jvm_threads_daemon", "Daemon threads").add(threads.getDaemonThreadCount());
-        gauge(out, "jvm_threads_peak", "Threads at most so far").add(threads.getPeakThreadCount());
-        counter(out, "jvm_threads_started_total", "Threads that were started")
+        gauge(out, "jvm_threads_current", "Current number of threads").add(threads.getThreadCount());
+        gauge(out, "jvm_threads_daemon", "Current number of daemon threads").add(threads.getDaemonThreadCount());
+        gauge(out, "jvm_threads_peak", "Peak number of threads").add(threads.getPeakThreadCount());
+        counter(out, "jvm_threads_started_total", "Total number of threads started")
                 .add(threads.getTotalStartedThreadCount());
         var classes = ManagementFactory.getClassLoadingMXBean();
-        gauge(out, "jvm_classes_currently_loaded", "Classes").add(classes.getLoadedClassCount());
-        counter(out, "jvm_classes_loaded_total", "Classes that were loaded")
+        gauge(out, "jvm_classes_currently_loaded", "Number of classes currently loaded").add(classes.getLoadedClassCount());
+        counter(out, "jvm_classes_loaded_total", "Total number of classes loaded")
                 .add(classes.getTotalLoadedClassCount());
         new Family(
                         out,
                         "jvm_runtime_info",
                         SeriesType.GAUGE,
-                        "The Java that runs",
+                        "Java runtime version and vendor",
                         "version",
                         "vendor",
                         "runtime")
@@ -102,15 +102,15 @@ final class JvmText {
     }
 
     private static void process(TextWriter out) {
-        gauge(out, "process_start_time_seconds", "Start, in seconds since the epoch")
+        gauge(out, "process_start_time_seconds", "Process start time in seconds since the epoch")
                 .add(ManagementFactory.getRuntimeMXBean().getStartTime() / MS);
         if (ManagementFactory.getOperatingSystemMXBean()
                 instanceof UnixOperatingSystemMXBean system) {
-            counter(out, "process_cpu_seconds_total", "Processor time, of user and system")
+            counter(out, "process_cpu_seconds_total", "User and system CPU time in seconds")
                     .add(system.getProcessCpuTime() / NANOS);
-            gauge(out, "process_open_fds", "Open file descriptors")
+            gauge(out, "process_open_fds", "Number of open file descriptors")
                     .add(system.getOpenFileDescriptorCount());
-            gauge(out, "process_max_fds", "Open file descriptors at most")
+            gauge(out, "process_max_fds", "Maximum number of open file descriptors")
                     .add(system.getMaxFileDescriptorCount());
         }
     }

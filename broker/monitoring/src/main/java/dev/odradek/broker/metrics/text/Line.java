@@ -3,17 +3,18 @@ package dev.odradek.broker.metrics.text;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The text around the values of a series: `name{topic="`, `",partition="`, `"} `. Made once for
-/// all series that differ in the values alone.
+/// A template for the lines of a series, holding the text around the label values: `name{topic="`,
+/// `",partition="`, `"} `. Created once for all series that differ only in their label values.
 final class Line {
-    /// In place of a label's name: its value goes on in the label before, after a colon.
+    /// A placeholder label name whose value is appended to the previous label's value, after a
+    /// colon.
     static final String JOINED = ":";
 
     private final byte[][] pieces;
 
-    /// @param name of the series
-    /// @param labels names, in the order of the values; may be [#JOINED]
-    /// @param last a label with its value, `quantile="0.5"`; empty for none
+    /// @param name the series name
+    /// @param labels the label names, in the order of the values; may include [#JOINED]
+    /// @param last a constant final label with its value, such as `quantile="0.5"`; empty for none
     Line(String name, List<String> labels, String last) {
         pieces = new byte[labels.size() + 1][];
         var text = new StringBuilder(name);
@@ -56,7 +57,7 @@ final class Line {
         out.newLine();
     }
 
-    /// For a line with two labels.
+    /// Writes a line with exactly two labels, topic and partition.
     ///
     /// @param topic from [TextWriter#labelBytes]
     void writeOfPartition(TextWriter out, long number, byte[] topic, int partition) {

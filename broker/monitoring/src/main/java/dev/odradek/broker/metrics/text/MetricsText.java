@@ -5,19 +5,19 @@ import java.io.OutputStream;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// All that a node tells of itself, for Prometheus.
+/// Writes all of a node's metrics for Prometheus.
 ///
-/// Threads: any; a text is written on the thread that asks for it.
+/// Thread-safe; the text is written on the calling thread.
 public final class MetricsText {
-    /// A part of the text, by the name under which it can be asked for.
+    /// A section of the output that can be requested by name.
     public enum Part {
-        /// The metrics of Kafka's MBeans and the JVM, as with [Naming#STRIMZI].
+        /// The metrics of Kafka's MBeans and the JVM, named by [Naming#STRIMZI].
         STRIMZI,
-        /// The same, as with [Naming#CONFLUENT].
+        /// The metrics of Kafka's MBeans and the JVM, named by [Naming#CONFLUENT].
         CONFLUENT,
-        /// Topics and consumer groups, as kafka_exporter names them.
+        /// Topic and consumer group metrics, with the names of kafka_exporter.
         KAFKA_EXPORTER,
-        /// What clients have pushed, as they name it.
+        /// The metrics pushed by clients, under their own names.
         CLIENTS
     }
 
@@ -26,8 +26,8 @@ public final class MetricsText {
     private final @Nullable ClusterText cluster;
     private final @Nullable ClientText clients;
 
-    /// @param cluster null where the node is no broker
-    /// @param clients null there, too
+    /// @param cluster null if the node is not a broker
+    /// @param clients null if the node is not a broker
     public MetricsText(
             Metrics metrics, @Nullable ClusterText cluster, @Nullable ClientText clients) {
         this.strimzi = new RegistryText(metrics, Naming.STRIMZI);
@@ -36,7 +36,7 @@ public final class MetricsText {
         this.clients = clients;
     }
 
-    /// Writes the parts; throws [java.io.UncheckedIOException] when `target` does not take them.
+    /// Writes the given parts. Throws [java.io.UncheckedIOException] if writing to `target` fails.
     public void write(Set<Part> parts, OutputStream target) {
         var out = new TextWriter(target);
         if (parts.contains(Part.STRIMZI)) {

@@ -7,23 +7,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What the metrics of a registry are called at Prometheus. Dashboards for Apache Kafka expect what
-/// the JMX exporter makes of Kafka's MBeans, which depends on the rules that it is given; there are
-/// two sets that many use. Both begin with `kafka_server_brokertopicmetrics`, for
-/// `kafka.server:type=BrokerTopicMetrics`, and go on by [#rules].
+/// Maps the registry's metrics to Prometheus names. Apache Kafka dashboards expect the names that
+/// the JMX exporter derives from Kafka's MBeans, which depend on its rules; two rule sets are
+/// widely used. Both map `kafka.server:type=BrokerTopicMetrics` to the prefix
+/// `kafka_server_brokertopicmetrics`, and derive the rest from [#rules].
 public enum Naming {
-    /// The rules that Strimzi brings.
+    /// The rules shipped with Strimzi.
     ///
-    /// | name of the MBean | attribute | suffix |
+    /// | MBean name | attribute | suffix |
     /// | --- | --- | --- |
     /// | `NetworkProcessorAvgIdlePercent` | `Value`, `MeanRate` | `networkprocessoravgidle_percent` |
     /// | `BytesInPerSec` | `Count` | `bytesin_total` |
-    /// | any other | `Value` | its own |
-    /// | any other | `Count` | its own and `_count_total` |
-    /// | any | `99thPercentile` | its own, with `quantile="0.99"` |
+    /// | any other | `Value` | the MBean name |
+    /// | any other | `Count` | the MBean name and `_count_total` |
+    /// | any | `99thPercentile` | the MBean name, with `quantile="0.99"` |
     STRIMZI(
             new Rule("(.+)Percent\\w*", "Value", "_percent", SeriesType.GAUGE),
-            // Of one with keys the rate is not shown.
+            // The rate is not exported for MBeans with additional keys.
             new Rule("(.+)Percent\\w*", "MeanRate", "_percent", SeriesType.GAUGE, true),
             new Rule("(.+)PerSec\\w*", "Count", "_total", SeriesType.COUNTER),
             new Rule("(.+)", "Value", "", SeriesType.GAUGE),
@@ -57,8 +57,8 @@ public enum Naming {
         }
     },
 
-    /// The rules of Confluent's monitoring stacks: names as they are, all in lower case, and the
-    /// rates of topics and requests besides the counts.
+    /// The rules of Confluent's monitoring stacks: names are only lowercased, and topic and request
+    /// rates are exported in addition to the counts.
     CONFLUENT(
             new Rule("(.+)", "Value|Count", "", SeriesType.UNTYPED),
             new Rule("(.+)", "(\\d+)thPercentile", "", SeriesType.UNTYPED),
@@ -103,10 +103,10 @@ public enum Naming {
         }
     };
 
-    /// @param name that of the MBean; what the group matches stays
-    /// @param attribute where there is a group it is a quantile
-    /// @param suffix of the new name
-    /// @param keyless whether it is for MBeans without other keys alone
+    /// @param name matches the MBean name; its group is kept in the series name
+    /// @param attribute matches the attribute; its group, if any, is a quantile
+    /// @param suffix appended to the series name
+    /// @param keyless whether the rule applies only to MBeans without additional keys
     private record Rule(
             Pattern name, Pattern attribute, String suffix, SeriesType type, boolean keyless) {
         Rule(String name, String attribute, String suffix) {
@@ -133,7 +133,7 @@ public enum Naming {
         this.rules = List.of(rules);
     }
 
-    /// Null where the attribute is not shown.
+    /// Returns the series for an attribute, or null if it is not exported.
     @Nullable Series of(MetricName kind, String attribute) {
         return kind.name().isEmpty() ? ofUnnamed(kind, attribute) : ofNamed(kind, attribute);
     }
@@ -155,10 +155,10 @@ public enum Naming {
         return null;
     }
 
-    /// For MBeans with many attributes in place of a name.
+    /// Returns the series for an MBean that has several attributes and no `name` key.
     abstract Series ofUnnamed(MetricName kind, String attribute);
 
-    /// The name of the label for a key.
+    /// Returns the label name for an MBean key.
     abstract String label(MetricName kind, String key);
 
     List<String> labels(MetricName kind) {

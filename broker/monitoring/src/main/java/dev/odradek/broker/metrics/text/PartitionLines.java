@@ -4,8 +4,8 @@ import dev.odradek.broker.partition.metrics.PartitionTable;
 import java.util.Arrays;
 import java.util.HashMap;
 
-/// The columns of a table as series, which are most of a large scrape. A topic's name is turned
-/// into bytes once for all of them.
+/// Writes the columns of a partition table as series, which make up most of a large scrape. Each
+/// topic name is encoded once for all columns.
 final class PartitionLines {
     private final PartitionTable table;
     private final byte[][] topics;
@@ -18,7 +18,7 @@ final class PartitionLines {
                 topics, row -> known.computeIfAbsent(table.topic(row), TextWriter::labelBytes));
     }
 
-    /// @param line with a label for the topic, then one for the partition
+    /// @param line must have a topic label followed by a partition label
     void write(TextWriter out, Line line, int column) {
         for (int row = 0; row < topics.length; row++) {
             line.writeOfPartition(out, table.value(row, column), topics[row], table.index(row));

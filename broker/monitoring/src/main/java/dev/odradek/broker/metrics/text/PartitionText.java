@@ -13,36 +13,36 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/// Topics and brokers under the names of kafka_exporter. That runs once in a cluster, and many
-/// queries sum up what it tells: so each series comes from one broker alone, the partition's
-/// leader.
+/// Writes topic and broker metrics under the names of kafka_exporter. That exporter runs once per
+/// cluster and many queries sum its series, so each series is reported by only one broker: the
+/// partition's leader.
 final class PartitionText {
     private static final List<Column> COLUMNS =
             List.of(
                     new Column(
                             "current_offset",
-                            "End of what consumers may read",
+                            "High watermark of the partition",
                             led -> led.log().highWatermark()),
                     new Column(
                             "oldest_offset",
-                            "First offset that is kept",
+                            "Log start offset of the partition",
                             led -> led.log().logStartOffset()),
-                    new Column("leader", "Broker that leads", led -> led.leading().leaderId()),
+                    new Column("leader", "Broker ID of the partition leader", led -> led.leading().leaderId()),
                     new Column(
                             "leader_is_preferred",
-                            "1 where the first replica leads",
+                            "1 if the preferred replica is the leader",
                             led ->
                                     yes(
                                             led.leading().replicas().getFirst()
                                                     == led.leading().leaderId())),
-                    new Column("replicas", "Replicas", led -> led.leading().replicas().size()),
+                    new Column("replicas", "Number of replicas", led -> led.leading().replicas().size()),
                     new Column(
                             "in_sync_replica",
-                            "Replicas in sync",
+                            "Number of in-sync replicas",
                             led -> led.leading().isr().size()),
                     new Column(
                             "under_replicated_partition",
-                            "1 where a replica is not in sync",
+                            "1 if the partition is under-replicated",
                             led ->
                                     yes(
                                             led.leading().isr().size()
@@ -53,7 +53,7 @@ final class PartitionText {
     private final PartitionTable table;
     private final TextWriter out;
 
-    /// A partition that is led here.
+    /// A partition that this broker leads.
     private record Led(PartitionLog log, Leading leading) {}
 
     private record Column(String name, String help, ToLongFunction<Led> value) {}
@@ -104,7 +104,7 @@ final class PartitionText {
                         out,
                         "kafka_topic_partitions",
                         SeriesType.GAUGE,
-                        "Partitions of a topic",
+                        "Number of partitions in the topic",
                         "topic");
         for (int row = 0; row < table.rows(); row++) {
             TopicImage topic =
@@ -115,7 +115,8 @@ final class PartitionText {
         }
     }
 
-    /// Each broker tells of itself, and the first one of how many there are.
+    /// Each broker reports its own info, and only the first unfenced broker reports the broker
+    /// count.
     private void brokers() {
         long count = image.brokers().values().stream().filter(each -> !each.fenced()).count();
         boolean isFirst =
@@ -125,7 +126,7 @@ final class PartitionText {
                         .filter(each -> each.id() == brokerId)
                         .isPresent();
         if (isFirst) {
-            new Family(out, "kafka_brokers", SeriesType.GAUGE, "Brokers in the cluster").add(count);
+            new Family(out, "kafka_brokers", SeriesType.GAUGE, "Number of brokers in the cluster").add(count);
         }
         BrokerRegistration own = image.broker(brokerId);
         if (own != null && !own.fenced() && !own.endpoints().isEmpty()) {
@@ -134,7 +135,7 @@ final class PartitionText {
                             out,
                             "kafka_broker_info",
                             SeriesType.GAUGE,
-                            "The broker's id and address",
+                            "Broker ID and address",
                             "id",
                             "address")
                     .add(1, Integer.toString(brokerId), endpoint.host() + ":" + endpoint.port());

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All metrics of a registry under the names of one [Naming]. A source is named when it has its
-/// first metric; after that a series costs the copying of its text.
+/// Writes all metrics of a registry under the names of one [Naming]. A source is named when it has
+/// its first metric; after that, a series costs only the copying of its text.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class RegistryText {
     private static final Logger log = LoggerFactory.getLogger(RegistryText.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
@@ -31,13 +31,14 @@ final class RegistryText {
     private final Metrics metrics;
     private final Naming naming;
 
-    // Guarded by this. A registry shows each kind as the same object every time.
+    // Guarded by this. The registry always passes the same MetricName instance for a kind.
     private final Map<MetricName, Kind> kinds = new IdentityHashMap<>();
     private final Map<String, List<Part>> families = new LinkedHashMap<>();
 
-    /// What is named of one kind of metrics. Its sources may differ in their attributes.
+    /// The named sources and columns of one kind of metric. Its sources may differ in their
+    /// attributes.
     ///
-    /// @param columns by attribute; empty for one that has no series
+    /// @param columns by attribute; empty for an attribute that is not exported
     private record Kind(Set<MetricSource> sources, Map<String, Optional<Column>> columns) {
         Kind() {
             this(Collections.newSetFromMap(new IdentityHashMap<>(1)), new HashMap<>());
@@ -47,7 +48,8 @@ final class RegistryText {
     /// One attribute of all metrics of a kind.
     private record Column(Series series, String attribute, Line line, byte[] heading) {}
 
-    /// Of a family, which is what comes under one name: `BytesInPerSec` of all topics, and of each.
+    /// One source's contribution to a family. For example, `BytesInPerSec` has a broker-wide part
+    /// and a per-topic part.
     private record Part(MetricSource source, Column column) {}
 
     RegistryText(Metrics metrics, Naming naming) {
@@ -129,17 +131,17 @@ final class RegistryText {
                 all[values.length] = text;
                 column.line().write(out, 1, all);
             }
-            // A text is no series.
+            // Other text values are not exported.
             case null, default -> {}
         }
     }
 
-    /// @return null when it cannot be told now: all others can
+    /// @return null if the metric cannot be read, so that the other metrics are still written
     private static @Nullable Object read(Metric metric, String attribute) {
         try {
             return metric.read(attribute);
         } catch (RuntimeException e) {
-            failures.error("A metric could not be read: " + attribute, e);
+            failures.error("Failed to read metric attribute " + attribute, e);
             return null;
         }
     }

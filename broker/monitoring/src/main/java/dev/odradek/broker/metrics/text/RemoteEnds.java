@@ -9,21 +9,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Where partitions end that have no replica here.
+/// Looks up the end offsets of partitions that have no replica on this broker.
 public final class RemoteEnds {
-    /// How long other brokers may take to answer.
+    /// The timeout for requests to other brokers.
     public static final int TIMEOUT_MS = 2_000;
 
     private final EndOffsets offsets;
 
-    /// @param offsets tells within [#TIMEOUT_MS]
+    /// @param offsets must respond within [#TIMEOUT_MS]
     public RemoteEnds(EndOffsets offsets) {
         this.offsets = offsets;
     }
 
-    /// Waits for the answers.
+    /// Blocks until the lookups complete.
     ///
-    /// @return the ends of what consumers may read, without those that nobody told
+    /// @return the high watermarks, omitting partitions whose lookup failed
     Map<TopicPartition, Long> of(Collection<TopicPartition> partitions) {
         var ends = new ConcurrentHashMap<TopicPartition, Long>();
         var answered = new CountDownLatch(1);

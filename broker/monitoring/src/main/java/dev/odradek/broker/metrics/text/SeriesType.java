@@ -2,14 +2,14 @@ package dev.odradek.broker.metrics.text;
 
 import java.util.Locale;
 
-/// What Prometheus is told of the numbers of a family.
+/// The Prometheus type of a metric family.
 enum SeriesType {
     COUNTER,
     GAUGE,
     SUMMARY,
     UNTYPED;
 
-    /// As the format writes it.
+    /// The type as written in a TYPE line.
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -5,15 +5,15 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/// Writes the bytes of Prometheus' text format in pieces of 64 KiB. Whoever takes them may let the
-/// writer wait, so that nothing of a long text is kept.
+/// Writes the Prometheus text format in chunks of 64 KiB. The output stream may block the writer,
+/// so a long response is never buffered as a whole.
 ///
-/// All methods throw [UncheckedIOException] when the bytes are not taken: they are called out of
-/// visitors that know nothing of it.
+/// All methods throw [UncheckedIOException] if the stream fails, because they are called from
+/// visitors that cannot throw checked exceptions.
 public final class TextWriter {
     static final int PIECE_BYTES = 64 * 1024;
 
-    /// A character takes 3 bytes at most: 4 are for a pair of surrogates.
+    /// A char takes at most 3 bytes in UTF-8; 4 bytes encode a surrogate pair.
     private static final int CHAR_BYTES_MAX = 3;
 
     private static final int CHARS_AT_ONCE = 4096;
@@ -29,7 +29,7 @@ public final class TextWriter {
         this.out = out;
     }
 
-    /// Hands on what is left.
+    /// Writes the buffered bytes to the stream.
     public void flush() {
         try {
             out.write(piece, 0, used);
@@ -45,7 +45,7 @@ public final class TextWriter {
         }
     }
 
-    /// Bytes that need no escaping.
+    /// Writes bytes that need no escaping.
     ///
     /// @param bytes fewer than [#PIECE_BYTES]
     void bytes(byte[] bytes) {
@@ -54,7 +54,7 @@ public final class TextWriter {
         used += bytes.length;
     }
 
-    /// The value of a label, whatever it is; without the quotes around it.
+    /// Writes an escaped label value, without the surrounding quotes.
     void label(String value) {
         int length = value.length();
         int from = 0;
@@ -69,7 +69,7 @@ public final class TextWriter {
         }
     }
 
-    /// What [#label] writes, for a short value that comes many times.
+    /// Returns the bytes that [#label] would write, for a short value that is written many times.
     static byte[] labelBytes(String value) {
         return value.replace("\\", "\\\\")
                 .replace("\"", "\\\"")
@@ -99,7 +99,7 @@ public final class TextWriter {
         used = at;
     }
 
-    /// @return the index after the character; half of a pair becomes a question mark
+    /// @return the index after the character; an unpaired surrogate becomes a question mark
     private int wide(String value, int index, int until) {
         char c = value.charAt(index);
         int next = index + 1;
@@ -115,7 +115,7 @@ public final class TextWriter {
     void number(long value) {
         room(NUMBER_BYTES_MAX);
         if (value >= 0 && value < 10) {
-            // Of most that partitions tell.
+            // Most per-partition values are a single digit.
             piece[used++] = (byte) ('0' + value);
             return;
         }

@@ -1,7 +1,7 @@
-/// What a node tells of itself in Prometheus' text format: the metrics of the registry under the
-/// names that dashboards for Apache Kafka know, consumers' lag, and the JVM.
+/// Writes a node's metrics in the Prometheus text format: the registry's metrics under the names
+/// that Apache Kafka dashboards use, consumer lag, and JVM metrics.
 ///
-/// Threads: a scrape runs on one thread, which may wait for whoever takes its bytes.
+/// Threads: a scrape runs on one thread, which may block while its output is consumed.
 @NullMarked
 package dev.odradek.broker.metrics.text;
 
