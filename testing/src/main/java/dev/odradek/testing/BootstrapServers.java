@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// On a parameter of type `String`: gets what clients take as `bootstrap.servers`.
+/// Injects the value for the clients' `bootstrap.servers` into a parameter of type `String`.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)
 public @interface BootstrapServers {}

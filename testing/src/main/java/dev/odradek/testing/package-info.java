@@ -1,7 +1,7 @@
-/// A broker inside a test: [TestCluster] for any test, [WithOdradek] for JUnit.
+/// An embedded broker for tests: [TestCluster] for any test framework, and [WithOdradek] for JUnit.
 ///
-/// These classes run on Java 17, so that they can say what is wrong on a Java that is too old for
-/// the broker. They see the broker through [dev.odradek.testing.host] alone.
+/// These classes run on Java 17, so that they can report a clear error on a Java version that is
+/// too old for the broker. They access the broker only through [dev.odradek.testing.host].
 @NullMarked
 package dev.odradek.testing;
 

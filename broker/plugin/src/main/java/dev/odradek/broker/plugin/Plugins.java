@@ -33,17 +33,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the user's own classes do for a node. A class that cannot do what its setting says is an
-/// [dev.odradek.broker.config.setting.InvalidSettingException], with one line.
+/// Loads and owns the plug-ins of a node. A class that cannot serve the purpose of its setting
+/// causes an [dev.odradek.broker.config.setting.InvalidSettingException] with a one-line message.
 public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
     private @Nullable ReportedNode reported;
     private volatile @Nullable PluggedReporters reporters;
 
-    /// Follows the logging configuration that the system properties name.
+    /// Loads the logging configuration named by the system properties.
     ///
-    /// @param changed called whenever the user has edited it
+    /// @param changed called whenever the configuration file changes
     public ConfiguredLog log(Runnable changed) throws UnusableConfigurationException {
         try {
             return loader().log(changed);
@@ -52,7 +52,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         }
     }
 
-    /// The class of `create.topic.policy.class.name`.
+    /// Creates the plug-in of `create.topic.policy.class.name`.
     public TopicPolicy topicPolicy(BrokerConfig config) {
         PluginClass named = PluginClass.of(config, NodeSettings.CREATE_TOPIC_POLICY_CLASS_NAME);
         return named == null
@@ -60,7 +60,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
                 : adapters(named).topicPolicy(named, config.fileValues());
     }
 
-    /// The class of `alter.config.policy.class.name`.
+    /// Creates the plug-in of `alter.config.policy.class.name`.
     public ConfigPolicy configPolicy(BrokerConfig config) {
         PluginClass named = PluginClass.of(config, NodeSettings.ALTER_CONFIG_POLICY_CLASS_NAME);
         return named == null
@@ -68,9 +68,9 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
                 : adapters(named).configPolicy(named, config.fileValues());
     }
 
-    /// The class of `authorizer.class.name`, which must be set.
+    /// Creates the plug-in of `authorizer.class.name`, which must be set.
     ///
-    /// @param role of the node for which it decides
+    /// @param role the role of the node that the authorizer serves
     @Override
     public PluggedAuthorizer authorizer(BrokerConfig config, ListenerRole role) {
         var named =
@@ -80,7 +80,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return adapters(named).authorizer(named, config, role);
     }
 
-    /// The class of `principal.builder.class`, for one listener.
+    /// Creates the plug-in of `principal.builder.class` for one listener.
     @Override
     public PrincipalBuilder principalBuilder(BrokerConfig config, String listener) {
         var named =
@@ -90,7 +90,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return adapters(named).principalBuilder(named, config, listener);
     }
 
-    /// The classes of the users' own for SASL; none is loaded before it is asked for.
+    /// Returns the custom SASL classes, which are loaded on first use.
     @Override
     public PluggedSasl sasl(BrokerConfig config) {
         return new PluggedSasl() {
@@ -120,13 +120,13 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         };
     }
 
-    /// A class of `group.consumer.assignors`.
+    /// Creates a plug-in listed in `group.consumer.assignors`.
     public Assignor assignor(BrokerConfig config, String className) {
         var named = new PluginClass(GroupSettings.GROUP_CONSUMER_ASSIGNORS.name(), className);
         return adapters(named).assignor(named, config.fileValues());
     }
 
-    /// The class of `client.quota.callback.class`, which must be set.
+    /// Creates the plug-in of `client.quota.callback.class`, which must be set.
     @Override
     public PluggedQuotas quotas(BrokerConfig config, String clusterId) {
         PluginClass named =
@@ -134,7 +134,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return adapters(named).quotas(named, config, clusterId);
     }
 
-    /// The class of `ssl.engine.factory.class` of a listener, which must be set.
+    /// Creates the plug-in of a listener's `ssl.engine.factory.class`, which must be set.
     @Override
     public PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings) {
         var named =
@@ -157,8 +157,8 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         }
     }
 
-    /// Shows the node's metrics to the classes of `metric.reporters` and `kafka.metrics.reporters`,
-    /// to those that will be named at run time, and to agents.
+    /// Exposes the node's metrics to the plug-ins of `metric.reporters` and
+    /// `kafka.metrics.reporters`, including those added dynamically later, and to agents.
     public void report(ReportedNode node, BrokerConfig config) {
         synchronized (this) {
             reported = node;
@@ -169,7 +169,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         }
     }
 
-    /// Those that want to see the node's metrics.
+    /// Returns the plug-ins and agents that read the node's metrics.
     private static List<PluginClass> metricReaders(BrokerConfig config) {
         List<PluginClass> readers = new ArrayList<>(PluginClass.reporters(config));
         readers.addAll(PluginClass.all(MetricSettings.KAFKA_METRICS_REPORTERS, config));
@@ -188,27 +188,28 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return known;
     }
 
-    /// Those classes of `metric.reporters` that want what clients push; null while there is none.
+    /// Returns the plug-ins of `metric.reporters` that receive client metrics, or null if there are
+    /// none.
     public @Nullable PluggedReceivers metricsReceivers() {
         PluggedReporters known = reporters;
         return known == null ? null : known.receivers();
     }
 
-    /// A class of `config.providers`; closed by whoever asked for it.
+    /// Creates a plug-in of `config.providers`. The caller closes it.
     public ValueSource valueSource(
             String setting, String className, Map<String, String> parameters) {
         var named = new PluginClass(setting, className);
         return adapters(named).valueSource(named, parameters);
     }
 
-    /// Whether the running node can have the reporters that changed settings name.
+    /// Checks that the reporters named in a proposed config update can be loaded.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if one cannot be loaded
     public void check(BrokerConfig wanted) {
         PluginClass.reporters(wanted).forEach(named -> adapters(named).checkReporter(named));
     }
 
-    /// Tells the classes that can be reconfigured what was changed at run time.
+    /// Passes a dynamic config update to the reconfigurable plug-ins.
     public void settings(BrokerConfig changed) {
         Adapters loaded;
         ReportedNode node;

@@ -5,9 +5,9 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 
-/// A node as reporters of metrics see it.
+/// The parts of a node that metrics reporters need.
 ///
-/// @param timer does nothing but to wake up; closed before the plug-ins
-/// @param tasks has threads for classes of the user's
+/// @param timer used only for scheduling; closed before the plug-ins
+/// @param tasks creates the threads on which plug-ins run
 public record ReportedNode(
         String clusterId, Metrics metrics, Clock clock, TaskQueue timer, Tasks tasks) {}

@@ -22,7 +22,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
-/// Entries of access control lists and filters for them, in Kafka's classes and in ours.
+/// Converts ACL entries and filters between Kafka's classes and Odradek's.
 final class Acls {
     private Acls() {}
 
@@ -122,7 +122,7 @@ final class Acls {
                         AclPermissionType.fromCode(entry.permissionType())));
     }
 
-    /// Describes entries by resource.
+    /// Builds a DescribeAcls response, with the entries grouped by resource.
     static DescribeAclsResponse description(Iterable<AclBinding> bindings) {
         Map<ResourcePattern, DescribeAclsResource> resources = new LinkedHashMap<>();
         for (AclBinding binding : bindings) {

@@ -11,11 +11,11 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 
-/// The cluster's metadata in Kafka's classes. Source: Kafka 4.3.1 MetadataCache.toCluster.
+/// Converts the cluster metadata to Kafka's classes. Source: Kafka 4.3.1 MetadataCache.toCluster.
 final class Clusters {
     private Clusters() {}
 
-    /// @param listener at which the brokers are named
+    /// @param listener the listener whose broker endpoints are used
     static Cluster of(String clusterId, String listener, ClusterImage image) {
         Map<Integer, Node> nodes = new HashMap<>();
         for (BrokerRegistration broker : image.brokers().values()) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes parts of a node out of classes with Kafka's interfaces.
+/// Adapts plug-ins that implement Kafka's interfaces to the node's interfaces.
 public final class KafkaAdapters implements Adapters {
     private static final Logger log = LoggerFactory.getLogger(KafkaAdapters.class);
 
@@ -136,7 +136,7 @@ public final class KafkaAdapters implements Adapters {
         }
     }
 
-    /// As in Kafka, those of authorizers and quotas.
+    /// As in Kafka, only authorizers and quota callbacks are reconfigured here.
     @Override
     public void settings(BrokerConfig changed) {
         open.stream()
@@ -167,12 +167,7 @@ public final class KafkaAdapters implements Adapters {
                     return provider.ask(asked -> new HashMap<>(asked.get(path, keys).data()));
                 } catch (RuntimeException | LinkageError e) {
                     throw new InvalidSettingException(
-                            provider
-                                    + " cannot tell "
-                                    + String.join(", ", keys)
-                                    + (path.isEmpty() ? "" : " of " + path)
-                                    + ": "
-                                    + Plugin.line(e));
+                            provider + " failed to resolve " + String.join(", ", keys) + (path.isEmpty() ? "" : " from " + path) + ": " + Plugin.line(e));
                 }
             }
 
@@ -193,7 +188,7 @@ public final class KafkaAdapters implements Adapters {
         try {
             close.run();
         } catch (RuntimeException | LinkageError e) {
-            log.warn("Closing a class of yours failed: {}", Plugin.line(e));
+            log.warn("Failed to close a plug-in: {}", Plugin.line(e));
         }
     }
 

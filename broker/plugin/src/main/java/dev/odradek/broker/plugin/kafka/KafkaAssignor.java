@@ -18,14 +18,14 @@ import org.apache.kafka.coordinator.group.api.assignor.MemberSubscription;
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
 
-/// Has a user's class spread the partitions of consumer groups. Where it fails, members keep what
-/// they have until the group changes again: Kafka ends them with an error.
+/// Assigns the partitions of consumer groups with a custom assignor. If it fails, members keep
+/// their current assignment until the group changes again, whereas Kafka fails them with an error.
 final class KafkaAssignor implements Assignor {
     private final Plugin<ConsumerGroupPartitionAssignor> assignor;
     private final String name;
 
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it does not tell its
-    ///   name
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the assignor's `name()`
+    ///   fails
     KafkaAssignor(Plugin<ConsumerGroupPartitionAssignor> assignor) {
         this.assignor = assignor;
         try {
@@ -51,8 +51,8 @@ final class KafkaAssignor implements Assignor {
                             assignments.put(memberId, ours(member.partitions())));
         } catch (RuntimeException | LinkageError e) {
             assignor.failed(
-                    "assigning partitions to a group",
-                    "its members keep what they have until the group changes again",
+                    "partition assignment",
+                    "its members keep their current assignment until the group changes again",
                     e);
             assignments.clear();
             group.members().forEach((id, member) -> assignments.put(id, member.assigned()));
@@ -77,7 +77,7 @@ final class KafkaAssignor implements Assignor {
         return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
     }
 
-    /// @param ids of the topics that members read, all of which exist
+    /// @param ids the IDs of the subscribed topics, all of which exist
     private record Topics(GroupSpec group, Set<dev.odradek.wire.codec.Uuid> ids)
             implements SubscribedTopicDescriber {
         static Topics of(GroupSpec group) {
@@ -101,7 +101,7 @@ final class KafkaAssignor implements Assignor {
         }
     }
 
-    /// @param assigned the partitions that some member has, by topic
+    /// @param assigned the partitions currently assigned to any member, by topic
     private record Group(GroupSpec group, Map<dev.odradek.wire.codec.Uuid, Set<Integer>> assigned)
             implements org.apache.kafka.coordinator.group.api.assignor.GroupSpec {
         static Group of(GroupSpec group) {

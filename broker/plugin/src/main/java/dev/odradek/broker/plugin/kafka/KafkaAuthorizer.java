@@ -31,8 +31,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/// Asks a user's authorizer as Kafka's broker or controller does. One that fails allows nothing.
-/// Source: Kafka 4.3.1 AuthHelper, AclApis, EndpointReadyFutures.
+/// Calls a custom authorizer the way Kafka's broker or controller does. If the authorizer fails,
+/// the request is rejected. Source: Kafka 4.3.1 AuthHelper, AclApis, EndpointReadyFutures.
 final class KafkaAuthorizer implements PluggedAuthorizer {
     private final Plugin<Authorizer> plugin;
     private final BrokerConfig config;
@@ -52,7 +52,8 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
         return true;
     }
 
-    /// Nobody says when it changes its mind, so that each fetch asks anew.
+    /// Returns a new value on every call. A custom authorizer does not report changes, so each
+    /// fetch must be authorized again.
     @Override
     public long changes() {
         return asked.incrementAndGet();
@@ -78,7 +79,7 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
                     "authorize()",
                     facts,
                     new IllegalStateException(
-                            "it must return a result for each of " + actions.size() + " actions"));
+                            "it must return one result for each of the " + actions.size() + " actions"));
         }
         return results.stream().map(AuthorizationResult.ALLOWED::equals).toList();
     }
@@ -120,7 +121,7 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
     }
 
     private NoAnswerException refusal(String method, RequestFacts facts, Throwable cause) {
-        plugin.failed(method, "requests are refused, as " + facts + " was", cause);
+        plugin.failed(method, "requests such as " + facts + " are rejected", cause);
         return new NoAnswerException(plugin + " failed");
     }
 
@@ -133,23 +134,17 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
             ready = plugin.ask(authorizer -> authorizer.start(new ServerInfo(node, endpoints)));
         } catch (RuntimeException | Error e) {
             throw new InvalidSettingException(
-                    plugin + " cannot decide: its start() failed: " + Plugin.line(e));
+                    plugin + " cannot be used: its start() failed: " + Plugin.line(e));
         }
         if (ready == null || !endpoints.containsAll(ready.keySet())) {
             throw new InvalidSettingException(
-                    plugin
-                            + " cannot decide: its start() must return a map of the endpoints that it"
-                            + " was given, not "
-                            + ready);
+                    plugin + " cannot be used: its start() must return a map of the endpoints" + " that it was given, not " + ready);
         }
         Map<String, CompletionStage<Void>> byListener = new HashMap<>();
         ready.forEach((endpoint, stage) -> {
             if (stage == null) {
                 throw new InvalidSettingException(
-                        plugin
-                                + " cannot decide: its start() must return a future for listener "
-                                + endpoint.listener()
-                                + ", not null");
+                        plugin + " cannot be used: its start() must return a future for" + " listener " + endpoint.listener() + ", not null");
             }
             byListener.put(endpoint.listener(), stage);
         });

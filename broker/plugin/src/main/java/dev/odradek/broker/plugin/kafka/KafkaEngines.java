@@ -13,8 +13,8 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.ssl.SslFactory;
 
-/// Has a user's SslEngineFactory make the engines of a listener, by Kafka's own class for that: it
-/// makes one factory for each direction, and judges new certificates. Source: Kafka 4.3.1
+/// Creates a listener's SSL engines with a custom SslEngineFactory, through Kafka's SslFactory,
+/// which creates one factory per direction and validates new certificates. Source: Kafka 4.3.1
 /// SslChannelBuilder.
 final class KafkaEngines implements PluggedEngines, AutoCloseable {
     private final TlsSettings settings;
@@ -22,7 +22,7 @@ final class KafkaEngines implements PluggedEngines, AutoCloseable {
     private final SslFactory server;
     private final SslFactory client;
 
-    /// @throws InvalidSettingException when the class cannot be used
+    /// @throws InvalidSettingException if the class cannot be used
     KafkaEngines(BrokerConfig config, TlsSettings settings) {
         this.settings = settings;
         this.names = settings.clientNames();
@@ -54,8 +54,7 @@ final class KafkaEngines implements PluggedEngines, AutoCloseable {
         } catch (RuntimeException | LinkageError e) {
             throw settings.refusal(
                     SslSettings.SSL_ENGINE_FACTORY_CLASS,
-                    "correct the class or its settings, or add its jar to CLASSPATH: "
-                            + Plugin.line(e));
+                    "fix the class or its settings, or add its jar to CLASSPATH: " + Plugin.line(e));
         }
     }
 

@@ -20,13 +20,13 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.jspecify.annotations.Nullable;
 
-/// Has a user's class name the clients of one listener. Source: Kafka 4.3.1 ChannelBuilders,
-/// EnvelopeUtils, KafkaConfig.
+/// Builds the principals of one listener's clients with a custom principal builder. Source: Kafka
+/// 4.3.1 ChannelBuilders, EnvelopeUtils, KafkaConfig.
 record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol protocol)
         implements PrincipalBuilder {
 
-    /// Refuses a class that was written before principals were passed on to controllers: Kafka
-    /// refuses it, too.
+    /// Rejects a class that was written before principals were forwarded to controllers, as Kafka
+    /// does.
     static void check(PluginClass named, Class<?> type) {
         for (String method : new String[] {"serialize", "deserialize"}) {
             boolean isThere =
@@ -36,17 +36,13 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
                                             && !Modifier.isAbstract(each.getModifiers()));
             if (!isThere) {
                 throw named.refusal(
-                        "must implement"
-                                + " org.apache.kafka.common.security.auth.KafkaPrincipalSerde, and"
-                                + " has no "
-                                + method
-                                + "(): brokers pass principals on to controllers by it");
+                        "must implement" + " org.apache.kafka.common.security.auth.KafkaPrincipalSerde," + " but has no " + method + "() method, which brokers need to forward principals to" + " controllers");
             }
         }
     }
 
-    /// Whom other classes of the user's take a client for: whom his builder has made of it, or else
-    /// whom the node knows.
+    /// Returns the principal to pass to plug-ins: the one from the custom principal builder if
+    /// there is one, otherwise the built-in one.
     static KafkaPrincipal of(PrincipalBuilder.@Nullable Built built, Principal principal) {
         return built != null && built.own() instanceof KafkaPrincipal own
                 ? own
@@ -87,7 +83,8 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
                 principal.isByToken());
     }
 
-    /// @param isByToken which no class of the user's can find out
+    /// @param isByToken whether the client authenticated with a delegation token, which a plug-in
+    ///   cannot determine
     private Built build(String client, AuthenticationContext context, boolean isByToken) {
         return ask(
                 "build()",
@@ -105,7 +102,7 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
     public Built read(byte[] forwarded) {
         return ask(
                 "deserialize()",
-                "a client of another node",
+                "a forwarded request",
                 builder -> built(builder, builder.deserialize(forwarded)));
     }
 
@@ -127,8 +124,8 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
         try {
             return plugin.ask(question);
         } catch (RuntimeException | Error e) {
-            plugin.failed(method, client + " does not come in", e);
-            throw new RefusedException(plugin + " does not name the client");
+            plugin.failed(method, client + " is rejected", e);
+            throw new RefusedException(plugin + " failed to build the client's principal");
         }
     }
 }

@@ -22,8 +22,8 @@ import org.apache.kafka.server.quota.ClientQuotaEntity.ConfigEntityType;
 import org.apache.kafka.server.quota.ClientQuotaType;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a user's ClientQuotaCallback, and tells it what Kafka tells it. Source: Kafka 4.3.1
-/// ClientQuotaManager, DynamicTopicClusterQuotaPublisher.
+/// Queries a custom ClientQuotaCallback, and gives it the same notifications as Kafka does. Source:
+/// Kafka 4.3.1 ClientQuotaManager, DynamicTopicClusterQuotaPublisher.
 final class KafkaQuotas implements PluggedQuotas {
     private final Plugin<ClientQuotaCallback> plugin;
     private final String clusterId;
@@ -55,7 +55,7 @@ final class KafkaQuotas implements PluggedQuotas {
                         .ifPresent(limit -> limits.put(kind, limit));
             }
         } catch (RuntimeException | Error e) {
-            plugin.failed("telling the quotas of " + known, "those hold that it had before", e);
+            plugin.failed("the quota lookup for " + known, "the previous quotas stay in effect", e);
             return null;
         }
         return limits;
@@ -66,7 +66,7 @@ final class KafkaQuotas implements PluggedQuotas {
             ClientQuotaType type,
             KafkaPrincipal principal,
             String clientId) {
-        // The limit is asked each time, so that the answer changes nothing here.
+        // The result is ignored, because the limit is queried on every call anyway.
         var _ = callback.quotaResetRequired(type);
         Map<String, String> tags = callback.quotaMetricTags(type, principal, clientId);
         Double perSecond = callback.quotaLimit(type, tags);
@@ -96,7 +96,7 @@ final class KafkaQuotas implements PluggedQuotas {
                         return true;
                     });
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("taking over the cluster's metadata", "it decides by old ones", e);
+            plugin.failed("a metadata update", "it keeps using outdated metadata", e);
         }
     }
 
@@ -119,7 +119,7 @@ final class KafkaQuotas implements PluggedQuotas {
         }
     }
 
-    /// Whom a quota is for, users first as in Kafka.
+    /// The entity that a quota applies to, with the user first, as in Kafka.
     private record Entity(List<ConfigEntity> configEntities) implements ClientQuotaEntity {
         Entity {
             var sorted = new ArrayList<>(configEntities);

@@ -18,8 +18,8 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
 import org.jspecify.annotations.Nullable;
 
-/// Hands what clients push to the metrics reporters that want it, those of the older interface
-/// first. Source: Kafka 4.3.1 ClientTelemetryExporterPlugin.
+/// Passes client metrics to the metrics reporters that receive them, starting with those that
+/// implement the older interface. Source: Kafka 4.3.1 ClientTelemetryExporterPlugin.
 final class KafkaReceivers implements PluggedReceivers {
     private final BrokerConfig config;
     private final List<Receiver> receivers;
@@ -31,8 +31,8 @@ final class KafkaReceivers implements PluggedReceivers {
         this.receivers = receivers;
     }
 
-    /// @param reporters that have started
-    /// @return null when none of them wants anything
+    /// @param reporters the started reporters
+    /// @return null if none of them receives client metrics
     static @Nullable KafkaReceivers of(Collection<Reporter> reporters, BrokerConfig config) {
         List<Receiver> older = new ArrayList<>();
         List<Receiver> newer = new ArrayList<>();
@@ -64,7 +64,7 @@ final class KafkaReceivers implements PluggedReceivers {
                                 });
             } catch (RuntimeException | Error e) {
                 each.plugin()
-                        .failed("taking the metrics of a client", "that client pushes no more", e);
+                        .failed("the export of client metrics", "that client stops pushing metrics", e);
                 return false;
             }
         }
@@ -92,7 +92,7 @@ final class KafkaReceivers implements PluggedReceivers {
             return "OTLP";
         }
 
-        /// Each caller gets a buffer to read for itself.
+        /// Returns a new buffer on each call, so that callers do not share a position.
         @Override
         public ByteBuffer data() {
             return ByteBuffer.wrap(push.metrics());

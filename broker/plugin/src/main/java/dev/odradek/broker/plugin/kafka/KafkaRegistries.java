@@ -23,19 +23,19 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.LoggerFactory;
 
-/// Shows the node's metrics in the two registries of Apache Kafka's broker, where its reporters
-/// look for them. An MBean with a `name` comes from Yammer's there, one without from that of
-/// Kafka's clients, which has a metric for each attribute.
+/// Exposes the node's metrics in the two registries of Apache Kafka's broker, where reporters look
+/// for them. As in Kafka, an MBean with a `name` key belongs to the Yammer registry, and one
+/// without to the Kafka client registry, which has one metric per attribute.
 ///
-/// What the node shows is computed when somebody reads it. That there is a new metric, or one less,
-/// is found out by [#refresh].
+/// Values are computed when they are read. Added and removed metrics are detected by [#refresh].
 ///
-/// Threads: one at a time; values are read by any.
+/// Threads: one at a time; values may be read by any thread.
 final class KafkaRegistries {
-    /// Marks what this class has added to the registry of Kafka's clients.
+    /// Marks the metrics that this class has added to the Kafka client registry.
     static final MetricConfig SHOWN = new MetricConfig();
 
-    /// Group and name of those that are statistics in Kafka, and so always a `Double`.
+    /// Matches the group and name of metrics that are statistics in Kafka, and therefore always a
+    /// `Double`.
     private static final Pattern MEASURED =
             Pattern.compile(
                     "(socket-server|client)-metrics .*|.*-(rate|avg|max|p\\d+)"
@@ -49,18 +49,18 @@ final class KafkaRegistries {
     private final Metrics attributes;
     private final MetricsRegistry named = KafkaYammerMetrics.defaultRegistry();
 
-    /// By their names and the values of these names' keys.
+    /// The exposed metrics, by metric name and key values.
     private final Map<MetricName, Map<List<String>, Shown>> shown = new HashMap<>();
 
     private long round;
 
-    /// @param attributes the registry of Kafka's clients
+    /// @param attributes the Kafka client registry
     KafkaRegistries(dev.odradek.base.measure.Metrics node, Metrics attributes) {
         this.node = node;
         this.attributes = attributes;
     }
 
-    /// A metric of the node, which the node may make anew each time.
+    /// An exposed metric of the node. The node may supply a new instance on each refresh.
     private static final class Shown implements Views.Source {
         private volatile Metric latest;
         private Runnable removal = () -> {};
@@ -85,7 +85,8 @@ final class KafkaRegistries {
         }
     }
 
-    /// Adds and removes what has come and gone since the last time.
+    /// Adds the metrics that have appeared since the last call, and removes those that have
+    /// disappeared.
     void refresh() {
         round++;
         node.forEach((kind, sources) -> {
@@ -99,13 +100,13 @@ final class KafkaRegistries {
         shown.values().forEach(this::forgetUnseen);
     }
 
-    /// Removes all. Yammer's registry outlives the node.
+    /// Removes all metrics, because the Yammer registry outlives the node.
     void clear() {
         round++;
         shown.values().forEach(this::forgetUnseen);
     }
 
-    /// Whether Kafka has an MBean of that name, but no metric.
+    /// Whether Kafka registers this MBean directly, without a metric.
     private static boolean isMadeByHand(MetricName kind) {
         return kind.type().equals("app-info") && kind.keys().contains("id");
     }
@@ -133,7 +134,7 @@ final class KafkaRegistries {
         }
     }
 
-    /// @return what removes it again
+    /// @return a task that removes the metric
     private Runnable add(MetricName kind, List<String> values, Shown metric) {
         Map<String, String> tags = new LinkedHashMap<>();
         for (int i = 0; i < values.size(); i++) {
@@ -180,15 +181,16 @@ final class KafkaRegistries {
         return () -> tellListeners(() -> named.removeMetric(name));
     }
 
-    /// Who listens to that registry is told at once, and may fail.
+    /// Applies a change to the Yammer registry, whose listeners are notified synchronously and may
+    /// throw.
     private static void tellListeners(Runnable change) {
         try {
             change.run();
         } catch (RuntimeException | LinkageError e) {
-            String begin = "A class of yours that listens to KafkaYammerMetrics failed";
+            String begin = "A custom listener of KafkaYammerMetrics failed";
             failures.error(
                     RateLimitedLog.failureKey(begin, e),
-                    () -> begin + ", so it may miss a metric; correct it: " + Plugin.line(e));
+                    () -> begin + ", so it may miss a metric. Fix the listener: " + Plugin.line(e));
         }
     }
 }

@@ -25,14 +25,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The classes of `metric.reporters` and of `kafka.metrics.reporters`.
+/// Runs the plug-ins of `metric.reporters` and `kafka.metrics.reporters`.
 ///
-/// Threads: one that has nothing else to do, so that a class may take its time.
+/// Threads: a dedicated worker, so that a plug-in may block.
 final class KafkaReporters implements PluggedReporters, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KafkaReporters.class);
     private static final String CONTEXT_PREFIX = "metrics.context.";
 
-    /// The pause after a look for new metrics is so many times as long as that took, within bounds.
+    /// The delay after a scan for new metrics is this multiple of the scan's duration, within
+    /// bounds.
     private static final int PAUSE_FACTOR = 50;
 
     private static final long PAUSE_MS_MIN = 1_000;
@@ -43,14 +44,14 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
     private final KafkaRegistries registries;
     private final WorkerPool worker;
 
-    /// By the names of their classes; the worker's once the node runs.
+    /// By class name. Owned by the worker once the node is running.
     private final Map<String, Reporter> reporters = new LinkedHashMap<>();
 
     private boolean isStarted;
     private volatile @Nullable BrokerConfig latest;
     private volatile @Nullable KafkaReceivers receivers;
 
-    /// @param registry that plug-ins have their own metrics in; closed by its owner
+    /// @param registry the registry that holds the plug-ins' own metrics; closed by its owner
     KafkaReporters(ReportedNode node, Metrics registry) {
         this.node = node;
         this.registry = registry;
@@ -66,7 +67,7 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
         PluginClass.reporters(config).forEach(named -> add(named, config));
     }
 
-    /// Shows the metrics that there are, and from now on those that come and go.
+    /// Exposes the current metrics, and starts the periodic scan for added and removed ones.
     private void show() {
         isStarted = true;
         registries.refresh();
@@ -87,7 +88,7 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
         }
     }
 
-    /// Starts a class that reads Yammer's registry by itself. Source: Kafka 4.3.1
+    /// Starts a legacy reporter, which reads the Yammer registry itself. Source: Kafka 4.3.1
     /// KafkaMetricsReporter.
     private static void startOlder(PluginClass named, BrokerConfig config) {
         var settings = new Properties();
@@ -163,7 +164,7 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
         try {
             add(named, config);
         } catch (InvalidSettingException e) {
-            log.error("A reporter that was named at run time gets no metrics: {}", e.line());
+            log.error("Failed to start a dynamically added metrics reporter, which will receive" + " no metrics: {}", e.line());
         }
     }
 
@@ -172,7 +173,7 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
         return receivers;
     }
 
-    /// Ends within a bound, whatever the classes do.
+    /// Returns within a bounded time, even if a plug-in blocks.
     @Override
     public void close() {
         worker.execute(() -> {

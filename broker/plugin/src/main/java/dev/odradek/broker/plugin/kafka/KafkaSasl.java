@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// SASL with callback handlers, logins and mechanisms of the user's, by Kafka's own classes.
+/// Implements SASL with custom callback handlers, logins and mechanisms, using Kafka's own classes.
 /// Source: Kafka 4.3.1 SaslServerAuthenticator, SaslClientAuthenticator.
 final class KafkaSasl implements PluggedSasl, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KafkaSasl.class);
@@ -63,7 +63,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
         };
     }
 
-    /// The name by which clients know this node.
+    /// Returns the advertised host name of the listener.
     private String host(String listener) {
         for (Listener each : config.listeners().advertisedBroker()) {
             if (each.name().equals(listener) && each.host() != null) {
@@ -73,7 +73,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
         return "localhost";
     }
 
-    /// One login of a client.
+    /// The server side of one client's authentication.
     private static final class Login implements ServerExchange {
         private final SaslParts parts;
         private final String host;
@@ -96,7 +96,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                 try {
                     return parts.asNode(() -> answer(token));
                 } catch (AuthenticationException e) {
-                    // Meant for the client.
+                    // The message of this exception is meant for the client.
                     return new Refused(e.getMessage(), Plugin.line(e));
                 } catch (Exception | LinkageError e) {
                     return new Refused(null, Plugin.line(e));
@@ -114,7 +114,8 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
             server = now;
             byte[] next = now.evaluateResponse(token);
             if (!now.isComplete()) {
-                // Its only challenge is the error response. Source: RFC 7628 section 3.2.2.
+                // The only OAUTHBEARER challenge is the error response. Source: RFC 7628 section
+                // 3.2.2.
                 if (next != null && parts.mechanism().equals("OAUTHBEARER")) {
                     pendingFailure = "invalid token: " + new String(next, StandardCharsets.UTF_8);
                 }
@@ -134,7 +135,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
             String service = PROTOCOL;
             String name = host;
             if (parts.isKerberos()) {
-                // Clients have tickets for this node's own principal.
+                // Clients hold tickets for this node's own principal.
                 KerberosName own = KerberosName.parse(parts.principal());
                 service = own.serviceName();
                 name = own.hostName();
@@ -144,7 +145,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                             parts.mechanism(), service, name, parts.configs(), parts.handler());
             if (created == null) {
                 throw new SaslException(
-                        "no security provider has the mechanism; name it in security.providers");
+                        "no security provider supports the mechanism; add one to" + " security.providers");
             }
             return created;
         }
@@ -166,9 +167,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                                 last.dispose();
                             } catch (SaslException | RuntimeException | LinkageError e) {
                                 log.warn(
-                                        "Closing a login by {} failed: {}",
-                                        parts.mechanism(),
-                                        Plugin.line(e));
+                                        "Failed to dispose of the {} SASL server: {}", parts.mechanism(), Plugin.line(e));
                             }
                             return true;
                         });
@@ -187,7 +186,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
         var _ = parts(listener, mechanism, SaslParts.Role.LOGIN_ONLY);
     }
 
-    /// One login of this node at another.
+    /// The client side of one authentication of this node to another.
     private static final class OwnLogin implements ClientMechanism.Exchange {
         private final SaslParts parts;
         private final String host;
@@ -222,9 +221,7 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                                 parts.handler());
                 if (now == null) {
                     throw new SaslException(
-                            "no security provider has the mechanism "
-                                    + parts.mechanism()
-                                    + "; name it in security.providers");
+                            "no security provider supports the mechanism " + parts.mechanism() + "; add one to security.providers");
                 }
                 client = now;
                 byte[] first = now.hasInitialResponse() ? now.evaluateChallenge(NOTHING) : null;

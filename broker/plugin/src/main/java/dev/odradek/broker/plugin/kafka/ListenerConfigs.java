@@ -9,19 +9,21 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 
-/// The settings that Kafka tells the classes of one listener: its own before those for all, parsed;
-/// and as text those that Kafka does not know. Source: Kafka 4.3.1 ChannelBuilders.
+/// Builds the configs that Kafka passes to the plug-ins of one listener: parsed values, with
+/// listener-prefixed settings overriding global ones, plus the settings unknown to Kafka as
+/// strings. Source: Kafka 4.3.1 ChannelBuilders.
 final class ListenerConfigs {
     private static final String PROVIDERS = "config.providers";
 
     private ListenerConfigs() {}
 
-    /// Run among the user's classes, some of which it finds by name.
+    /// Must run with the plug-in class loader as the context class loader, because some classes are
+    /// looked up by name.
     ///
-    /// @throws InvalidSettingException when Kafka would not start with them
+    /// @throws InvalidSettingException if Kafka would reject the settings
     static Map<String, Object> of(BrokerConfig config, String listener) {
         Map<String, String> texts = new HashMap<>(config.effective());
-        // What they tell has been filled in.
+        // The config provider variables have already been resolved.
         texts.keySet().removeIf(name -> name.startsWith(PROVIDERS));
         String prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
         Map<String, Object> values;
@@ -30,7 +32,7 @@ final class ListenerConfigs {
             values = new HashMap<>(parsed.valuesWithPrefixOverride(prefix));
         } catch (ConfigException e) {
             throw new InvalidSettingException(
-                    e.getMessage() + " A class must be in a jar that CLASSPATH names.");
+                    e.getMessage() + " A custom class must be in a jar on CLASSPATH.");
         }
         texts.forEach((name, text) -> {
             boolean isKnown =

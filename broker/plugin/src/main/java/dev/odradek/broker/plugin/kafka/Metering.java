@@ -17,7 +17,7 @@ import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Metrics of users' classes, which JMX shows under the names that they have in Kafka. Source:
+/// The metrics of plug-ins, exposed over JMX under the names that they have in Kafka. Source:
 /// KIP-877.
 final class Metering implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Metering.class);
@@ -30,7 +30,7 @@ final class Metering implements AutoCloseable {
                     false,
                     new KafkaMetricsContext("kafka.server"));
 
-    /// JMX has the node's own metrics already.
+    /// Skips the node's own metrics, which JMX already has.
     private static final class PluginBeans extends JmxReporter {
         @Override
         public void metricChange(KafkaMetric metric) {
@@ -40,15 +40,16 @@ final class Metering implements AutoCloseable {
         }
     }
 
-    /// Has the metrics of users' classes, for reporters among them those of the node too.
+    /// The registry of the plug-ins' metrics. If there are reporters, it holds the node's metrics
+    /// too.
     Metrics metrics() {
         return metrics;
     }
 
-    /// Lets an object register its metrics, if it wants to.
+    /// Lets a plug-in register its metrics, if it is `Monitorable`.
     ///
     /// @param role `broker` or `controller`
-    /// @return takes them away
+    /// @return a task that removes the metrics
     Runnable offer(PluginClass named, Object object, String role) {
         if (!(object instanceof Monitorable monitorable)) {
             return () -> {};
@@ -63,7 +64,7 @@ final class Metering implements AutoCloseable {
             try {
                 own.close();
             } catch (IOException e) {
-                log.warn("The metrics of {} stay: {}", named, e.toString());
+                log.warn("Failed to remove the metrics of {}: {}", named, e.toString());
             }
         };
     }

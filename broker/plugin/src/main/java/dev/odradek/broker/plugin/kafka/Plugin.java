@@ -14,10 +14,11 @@ import org.apache.kafka.common.Reconfigurable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An object of a user's class. Whatever it does, it does with its own class loader as that of the
-/// thread: Kafka's clients, which it may use, and many libraries look for classes there.
+/// An instance of a plug-in class. Every call to it runs with the plug-in class loader as the
+/// thread's context class loader, because Kafka's clients and many other libraries that it may use
+/// look for classes there.
 ///
-/// @param <T> the interface of Kafka's that it implements
+/// @param <T> the Kafka interface that it implements
 final class Plugin<T> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Plugin.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
@@ -26,7 +27,7 @@ final class Plugin<T> implements AutoCloseable {
     private final T object;
     private Runnable forgetMetrics = () -> {};
 
-    /// What the object was told last.
+    /// The settings last passed to the instance.
     private Map<String, ?> settings;
 
     private Plugin(PluginClass named, T object, Map<String, ?> settings) {
@@ -35,9 +36,9 @@ final class Plugin<T> implements AutoCloseable {
         this.settings = settings;
     }
 
-    /// Makes an object, and tells it the settings if it wants to know them.
+    /// Creates an instance, and configures it if it is `Configurable`.
     ///
-    /// @throws InvalidSettingException when the class is not there, is no such class, or fails
+    /// @throws InvalidSettingException if the class is missing, has the wrong type, or fails
     static <T> Plugin<T> make(PluginClass named, Class<T> type, Map<String, ?> settings) {
         return amongItsClasses(() -> {
             var plugin = new Plugin<>(named, type.cast(create(named, type)), settings);
@@ -61,15 +62,15 @@ final class Plugin<T> implements AutoCloseable {
             throw named.refusal("its constructor failed: " + line(e));
         } catch (ReflectiveOperationException _) {
             throw named.refusal(
-                    "must be public and not abstract, with a public constructor without arguments");
+                    "must be public and not abstract, with a public no-argument constructor");
         } catch (LinkageError e) {
             throw unloadable(named, e);
         }
     }
 
-    /// Loads a class without making an object of it.
+    /// Loads a class without instantiating it.
     ///
-    /// @throws InvalidSettingException when the class is not there, is no such class, or cannot be
+    /// @throws InvalidSettingException if the class is missing, has the wrong type, or cannot be
     ///   loaded
     static Class<?> find(PluginClass named, Class<?> type) {
         try {
@@ -79,7 +80,7 @@ final class Plugin<T> implements AutoCloseable {
             }
             return found;
         } catch (ClassNotFoundException _) {
-            throw named.refusal("there is no such class; add its jar to CLASSPATH");
+            throw named.refusal("the class was not found; add its jar to CLASSPATH");
         } catch (LinkageError e) {
             throw unloadable(named, e);
         }
@@ -87,10 +88,10 @@ final class Plugin<T> implements AutoCloseable {
 
     private static InvalidSettingException unloadable(PluginClass named, LinkageError cause) {
         return named.refusal(
-                "cannot be loaded, which may take more jars in CLASSPATH: " + line(cause));
+                "cannot be loaded; a dependency may be missing from CLASSPATH: " + line(cause));
     }
 
-    /// What was thrown and where, without a line break.
+    /// Describes a throwable and where it was thrown, on one line.
     static String line(Throwable thrown) {
         Throwable cause = thrown.getCause();
         boolean wraps =
@@ -104,12 +105,12 @@ final class Plugin<T> implements AutoCloseable {
                 + (trace.length == 0 ? "" : ", at " + trace[0]);
     }
 
-    /// Why the node cannot start with the object.
+    /// Returns the exception for a problem with this plug-in that prevents startup.
     InvalidSettingException refusal(String problem) {
         return named.refusal(problem);
     }
 
-    /// Has the object do something.
+    /// Calls the instance with the plug-in class loader as the context class loader.
     <R> R ask(Function<T, R> question) {
         return amongItsClasses(() -> question.apply(object));
     }
@@ -118,12 +119,12 @@ final class Plugin<T> implements AutoCloseable {
         return object.getClass();
     }
 
-    /// Whether the object is of another type as well.
+    /// Whether the instance also implements `type`.
     boolean is(Class<?> type) {
         return type.isInstance(object);
     }
 
-    /// Lets the object register its metrics; at most once.
+    /// Lets the instance register its metrics. Called at most once.
     void meter(Metering metering, String role) {
         forgetMetrics =
                 ask(asked -> {
@@ -135,8 +136,8 @@ final class Plugin<T> implements AutoCloseable {
                 });
     }
 
-    /// Tells the object settings that were changed at run time, if it wants to know them; one
-    /// thread at a time.
+    /// Passes a dynamic config update to the instance, if it is `Reconfigurable` and one of its
+    /// settings changed. Called by one thread at a time.
     void reconfigure(Map<String, String> changed) {
         if (!(object instanceof Reconfigurable reconfigurable)) {
             return;
@@ -157,23 +158,23 @@ final class Plugin<T> implements AutoCloseable {
                         return true;
                     });
         } catch (RuntimeException | LinkageError e) {
-            failed("taking over changed settings", "it goes on with the old ones", e);
+            failed("reconfiguration", "it keeps its previous settings", e);
         }
     }
 
-    /// Says in one line that the object failed at something, and what comes of it. What fails again
-    /// and again is said now and then.
+    /// Logs a failure of the plug-in and its consequence on one line. Repeated failures are
+    /// rate-limited.
     ///
-    /// @param what it did
-    /// @param effect for whoever waits for it
+    /// @param what the operation that failed; completes "failed during"
+    /// @param effect the consequence; completes "so"
     void failed(String what, String effect, Throwable thrown) {
-        String begin = named + " failed at " + what;
+        String begin = named + " failed during " + what;
         failures.error(
                 RateLimitedLog.failureKey(begin, thrown),
-                () -> begin + ", so " + effect + "; correct the class: " + line(thrown));
+                () -> begin + ", so " + effect + ". Fix the plug-in: " + line(thrown));
     }
 
-    /// Does something as users' classes do it.
+    /// Runs `work` with the plug-in class loader as the thread's context class loader.
     static <R> R amongItsClasses(Supplier<R> work) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -194,7 +195,7 @@ final class Plugin<T> implements AutoCloseable {
                         try {
                             closeable.close();
                         } catch (Exception | LinkageError e) {
-                            log.warn("Closing {} failed: {}", named, line(e));
+                            log.warn("Failed to close {}: {}", named, line(e));
                         }
                         return true;
                     });

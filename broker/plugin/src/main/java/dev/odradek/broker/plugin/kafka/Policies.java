@@ -16,8 +16,8 @@ import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks users' policies as Kafka's controller does. Source: Kafka 4.3.1 ReplicationControlManager
-/// and ConfigurationControlManager.
+/// Calls custom policies the way Kafka's controller does. Source: Kafka 4.3.1
+/// ReplicationControlManager and ConfigurationControlManager.
 final class Policies {
     private static final Logger log = LoggerFactory.getLogger(Policies.class);
 
@@ -27,7 +27,8 @@ final class Policies {
         return topic -> answer(policy, asked -> asked.validate(metadata(topic)));
     }
 
-    /// Kafka tells either the brokers or the numbers.
+    /// As in Kafka, the policy gets either the replica assignments or the partition count and
+    /// replication factor.
     private static CreateTopicPolicy.RequestMetadata metadata(NewTopic topic) {
         boolean isAssigned = !topic.assignments().isEmpty();
         return new CreateTopicPolicy.RequestMetadata(
@@ -59,7 +60,8 @@ final class Policies {
         };
     }
 
-    /// The policy's own words, unless it failed: then only the log tells why.
+    /// Returns the policy's own error message. If the policy fails unexpectedly, the cause is only
+    /// logged.
     private static <T> ApiError answer(Plugin<T> policy, Consumer<T> question) {
         try {
             var _ =
@@ -71,7 +73,7 @@ final class Policies {
         } catch (Throwable thrown) {
             var error = org.apache.kafka.common.requests.ApiError.fromThrowable(thrown);
             if (error.is(Errors.UNKNOWN_SERVER_ERROR)) {
-                log.error("{} failed", policy, thrown);
+                log.error("Policy {} failed with an unexpected error", policy, thrown);
             }
             return new ApiError(ErrorCode.of(error.error().code()), error.message());
         }

@@ -15,9 +15,9 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.apache.kafka.server.telemetry.ClientTelemetryReceiver;
 import org.jspecify.annotations.Nullable;
 
-/// A class of `metric.reporters`, as Kafka's registry knows it. Once it has started, what it throws
-/// is said in one line and goes no further. Source: Kafka 4.3.1 DynamicMetricReporterState.
-@SuppressWarnings("removal") // Kafka still serves the older interface
+/// Wraps a plug-in of `metric.reporters` for Kafka's registry. Once it has started, its exceptions
+/// are logged on one line and not propagated. Source: Kafka 4.3.1 DynamicMetricReporterState.
+@SuppressWarnings("removal") // Kafka still supports the older interface.
 final class Reporter implements MetricsReporter {
     private final Plugin<MetricsReporter> plugin;
     private final MetricsContext context;
@@ -25,7 +25,7 @@ final class Reporter implements MetricsReporter {
     private @Nullable ClientTelemetryExporter exporter;
     private volatile boolean isLeft;
 
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when the class cannot be
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the class cannot be
     ///   used
     Reporter(PluginClass named, Map<String, ?> settings, MetricsContext context, String clusterId) {
         this.plugin = Plugin.make(named, MetricsReporter.class, settings);
@@ -37,15 +37,15 @@ final class Reporter implements MetricsReporter {
         return plugin;
     }
 
-    /// What wants the metrics that clients push; null when the class does not.
+    /// The exporter that receives client metrics, or null if the plug-in has none.
     @Nullable ClientTelemetryExporter exporter() {
         return exporter;
     }
 
-    /// Starts the class.
+    /// Starts the plug-in.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it fails, and is
-    ///   closed
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if it fails, in which case
+    ///   it is closed
     @Override
     public void init(List<KafkaMetric> metrics) {
         try {
@@ -89,7 +89,7 @@ final class Reporter implements MetricsReporter {
         try {
             tell(reporter -> reporter.metricRemoval(metric));
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("metricRemoval()", "it may show a metric that is gone", e);
+            plugin.failed("metricRemoval()", "it may still report a removed metric", e);
         }
     }
 
@@ -101,11 +101,11 @@ final class Reporter implements MetricsReporter {
                 });
     }
 
-    /// The class knows its settings from [Plugin].
+    /// Does nothing, because [Plugin] has already configured the instance.
     @Override
     public void configure(Map<String, ?> settings) {}
 
-    /// The node stops, and waits for the class no more.
+    /// Abandons the plug-in during shutdown, so that closing no longer waits for it.
     void leave() {
         isLeft = true;
     }

@@ -8,14 +8,15 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/// What a user's authorizer hears of a request. One that another node passed on came in through
-/// that node's connection, and has the client's principal, address and id, as in Kafka.
+/// The request context passed to a custom authorizer. As in Kafka, a forwarded request has the
+/// listener of the forwarding node's connection, and the principal, address and client ID of the
+/// original client.
 record RequestFacts(Client client, RequestContext request, SecurityProtocol securityProtocol)
         implements AuthorizableRequestContext {
     static RequestFacts of(Client client, BrokerConfig config) {
         RequestContext request = client.request();
         if (request == null) {
-            throw new IllegalArgumentException("nothing is known of the request");
+            throw new IllegalArgumentException("The client has no request context");
         }
         var protocol = config.listeners().protocol(request.listener());
         return new RequestFacts(client, request, SecurityProtocol.forName(protocol.name()));
@@ -58,6 +59,6 @@ record RequestFacts(Client client, RequestContext request, SecurityProtocol secu
 
     @Override
     public String toString() {
-        return client.api() + " of " + client.principal();
+        return client.api() + " from " + client.principal();
     }
 }

@@ -29,7 +29,7 @@ import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
 
-/// Has a user's authorizer answer requests about its rules. Source: Kafka 4.3.1 AclApis.
+/// Serves the ACL APIs with a custom authorizer. Source: Kafka 4.3.1 AclApis.
 record RuleRequests(Plugin<Authorizer> plugin, BrokerConfig config) {
     DescribeAclsResponse describe(DescribeAclsRequest request) {
         AclBindingFilter filter = Acls.filter(request);
@@ -121,12 +121,13 @@ record RuleRequests(Plugin<Authorizer> plugin, BrokerConfig config) {
         }
     }
 
-    /// Takes each result as it comes.
+    /// Copies one outcome into its entry of the response.
     private interface Taker<A, B> {
         void take(A answer, B found);
     }
 
-    /// Asks for changes, each of which may take its time, and says when all are through.
+    /// Submits changes to the authorizer, each of which may complete asynchronously, and runs
+    /// `whenDone` when all have completed.
     private <A, B> void ask(
             String method,
             List<A> answers,
@@ -139,7 +140,7 @@ record RuleRequests(Plugin<Authorizer> plugin, BrokerConfig config) {
             stages = plugin.ask(question);
             if (stages.size() != answers.size()) {
                 throw new IllegalStateException(
-                        "it must return a result for each of " + answers.size() + " changes");
+                        "it must return one result for each of the " + answers.size() + " changes");
             }
         } catch (RuntimeException | Error e) {
             ApiError error = error(method, e);
@@ -165,7 +166,8 @@ record RuleRequests(Plugin<Authorizer> plugin, BrokerConfig config) {
         var _ = CompletableFuture.allOf(taken.toArray(CompletableFuture[]::new)).thenRun(whenDone);
     }
 
-    /// What the client hears; of a fault of the class only that there is one.
+    /// Returns the error for the client. An unexpected plug-in failure is logged, and the client
+    /// gets no details.
     private ApiError error(String method, Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null
@@ -173,7 +175,7 @@ record RuleRequests(Plugin<Authorizer> plugin, BrokerConfig config) {
                         : thrown;
         ApiError error = ApiError.fromThrowable(cause);
         if (error.is(Errors.UNKNOWN_SERVER_ERROR)) {
-            plugin.failed(method, "the client is told of an unknown error", cause);
+            plugin.failed(method, "the client gets UNKNOWN_SERVER_ERROR", cause);
         }
         return error;
     }

@@ -28,9 +28,9 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslCli
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
 import org.jspecify.annotations.Nullable;
 
-/// What Kafka's own classes make of the settings for one mechanism of a listener: the login of this
-/// node, which also registers the mechanism, and a callback handler. Source: Kafka 4.3.1
-/// SaslChannelBuilder.
+/// The objects that Kafka's classes create from the settings of one mechanism on a listener: this
+/// node's JAAS login, which also registers the mechanism, and a callback handler. Source: Kafka
+/// 4.3.1 SaslChannelBuilder.
 record SaslParts(
         String mechanism,
         Map<String, Object> configs,
@@ -45,15 +45,15 @@ record SaslParts(
     enum Role {
         SERVER,
         CLIENT,
-        /// A listener with a built-in server, of which only the JAAS login is custom.
+        /// A listener that uses the built-in SASL server with only a custom JAAS login.
         LOGIN_ONLY
     }
 
-    /// Called among the user's classes.
+    /// Must run with the plug-in class loader as the context class loader.
     ///
-    /// @throws InvalidSettingException with the first thing that failed
+    /// @throws InvalidSettingException naming the first step that failed
     static SaslParts of(BrokerConfig config, String listener, String mechanism, Role role) {
-        String step = "its settings";
+        String step = "loading its settings";
         LoginManager login = null;
         try {
             Map<String, Object> configs = ListenerConfigs.of(config, listener);
@@ -65,7 +65,7 @@ record SaslParts(
                     chooseOAuthLogin(configs, jaas);
                 }
             }
-            step = "the login of " + jaas.name();
+            step = "the JAAS login of " + jaas.name();
             login =
                     LoginManager.acquireLoginManager(
                             jaas,
@@ -76,7 +76,7 @@ record SaslParts(
                                 default -> DefaultLogin.class;
                             },
                             configs);
-            step = "its callback handler";
+            step = "creating its callback handler";
             AuthenticateCallbackHandler handler = handler(configs, mechanism, role == Role.SERVER);
             step = handler.getClass().getName() + ".configure()";
             handler.configure(configs, mechanism, jaas.configurationEntries());
@@ -91,14 +91,7 @@ record SaslParts(
                 login.release();
             }
             throw new InvalidSettingException(
-                    "The SASL mechanism "
-                            + mechanism
-                            + " of listener "
-                            + listener
-                            + " cannot be used: "
-                            + step
-                            + " failed; look at its sasl.* settings and CLASSPATH: "
-                            + Plugin.line(e));
+                    "The SASL mechanism " + mechanism + " of listener " + listener + " cannot be used: " + step + " failed; check its sasl.* settings and CLASSPATH: " + Plugin.line(e));
         }
     }
 
@@ -117,8 +110,9 @@ record SaslParts(
         }
     }
 
-    /// Has Kafka's classes use the login settings that the built-in OAUTHBEARER would use: those
-    /// without the mechanism's prefix, and a retriever or a token endpoint without a handler.
+    /// Makes Kafka's classes use the same login settings as the built-in OAUTHBEARER: settings
+    /// without the mechanism's prefix apply, and a retriever or token endpoint needs no explicit
+    /// handler.
     private static void chooseOAuthLogin(Map<String, Object> configs, JaasContext jaas) {
         String prefix = ListenerName.saslMechanismPrefix(OAUTHBEARER);
         String handler = SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
@@ -188,12 +182,13 @@ record SaslParts(
         return mechanism.equals(GSSAPI);
     }
 
-    /// Who this node is in Kerberos, as `service/host@REALM`. Its login may be renewed at times.
+    /// Returns this node's Kerberos principal, as `service/host@REALM`. Read on each call, because
+    /// the login may be renewed.
     String principal() {
         return SaslClientAuthenticator.firstPrincipal(login.subject());
     }
 
-    /// Does something in the name of this node's login.
+    /// Runs `action` as the subject of this node's login.
     <R> R asNode(Callable<R> action) throws Exception {
         try {
             return Subject.callAs(login.subject(), action);

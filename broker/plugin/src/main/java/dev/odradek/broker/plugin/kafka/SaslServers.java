@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SaslServers {
     private SaslServers() {}
 
-    /// @param server null if the mechanism has no such object
+    /// @param server null if the mechanism has no SASL server
     static SaslServer of(String mechanism, @Nullable SaslServer server, Principal principal) {
         return switch (server) {
             case null ->

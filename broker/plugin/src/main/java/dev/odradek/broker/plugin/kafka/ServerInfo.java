@@ -7,8 +7,8 @@ import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/// What a user's authorizer hears of the node. As in Kafka, its first endpoint stands for the one
-/// between brokers.
+/// The server information passed to a custom authorizer. As in Kafka, the first endpoint serves as
+/// the inter-broker endpoint.
 record ServerInfo(PluggedAuthorizer.Node node, List<Endpoint> all) implements AuthorizerServerInfo {
     @Override
     public ClusterResource clusterResource() {

@@ -25,9 +25,8 @@ import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/// Tells an authorizer that keeps its rules in the cluster's metadata what they are, and changes
-/// them for it. Subclasses of Kafka's StandardAuthorizer are such ones. Source: Kafka 4.3.1
-/// AclPublisher.
+/// Supplies the ACLs to an authorizer that stores them in the cluster metadata, such as a subclass
+/// of Kafka's StandardAuthorizer, and applies its changes. Source: Kafka 4.3.1 AclPublisher.
 final class StoredRules {
     private final Plugin<Authorizer> plugin;
     private boolean isLoaded;
@@ -36,14 +35,14 @@ final class StoredRules {
         this.plugin = plugin;
     }
 
-    /// Empty for an authorizer with a place of its own for its rules.
+    /// Returns empty if the authorizer stores its ACLs elsewhere.
     static Optional<StoredRules> of(Plugin<Authorizer> plugin) {
         return plugin.is(ClusterMetadataAuthorizer.class)
                 ? Optional.of(new StoredRules(plugin))
                 : Optional.empty();
     }
 
-    /// On the metadata queue.
+    /// Called on the metadata queue.
     void onImage(ImageDelta delta, ClusterImage image) {
         try {
             if (isLoaded) {
@@ -53,7 +52,7 @@ final class StoredRules {
                 isLoaded = true;
             }
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("taking over the access control list", "it decides by an old one", e);
+            plugin.failed("an ACL update", "it keeps using outdated ACLs", e);
         }
     }
 
@@ -65,7 +64,8 @@ final class StoredRules {
         return true;
     }
 
-    /// Denials come first and go last, so that at no moment more is allowed than before and after.
+    /// Adds denials first and removes them last, so that no intermediate state allows more than the
+    /// states before and after.
     private static boolean change(ClusterMetadataAuthorizer authorizer, ImageDelta delta) {
         Map<Uuid, AclEntry> before = delta.before().acls();
         for (boolean denials : new boolean[] {true, false}) {

@@ -1,5 +1,6 @@
-/// What stands between Apache Kafka's interfaces and ours. [dev.odradek.broker.plugin.PluginLoader]
-/// alone loads this package, beside Kafka's jars; for all others it is not there.
+/// Adapters between Apache Kafka's interfaces and Odradek's. Only
+/// [dev.odradek.broker.plugin.PluginLoader] loads this package, together with Kafka's jars; it is
+/// invisible to all other code.
 ///
 /// Threads: any.
 @NullMarked

@@ -18,10 +18,10 @@ import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.message.SimpleMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each line to the appenders of the logger that the configuration has for it. Levels are not
-/// looked at here: who logs has asked already, and they may have changed at run time.
+/// Passes each log record to the appenders of its configured logger. Levels are not checked here,
+/// because the caller has already checked them, and they may have been changed at run time.
 final class Log4jLog implements ConfiguredLog {
-    /// Behind this class of slf4j on the stack is who logs, for patterns that show it.
+    /// The SLF4J class whose caller is the logging call site, for patterns that show the location.
     private static final String CALLED = "org.slf4j.helpers.LegacyAbstractLogger";
 
     private static final long CLOSE_MS_MAX = 2_000;
@@ -29,10 +29,10 @@ final class Log4jLog implements ConfiguredLog {
     private final LoggerContext context;
     private final List<String> troubles;
 
-    /// Of a logger, the one of the configuration that holds for it.
+    /// The configured logger that applies to each logger name.
     private final Map<String, LoggerConfig> found = new ConcurrentHashMap<>();
 
-    /// @param troubles what log4j could not do of it
+    /// @param troubles the errors that log4j reported for the configuration
     Log4jLog(LoggerContext context, List<String> troubles, Runnable changed) {
         this.context = context;
         this.troubles = troubles;
@@ -82,7 +82,7 @@ final class Log4jLog implements ConfiguredLog {
                         .sorted()
                         .toList();
         if (!unknown.isEmpty()) {
-            lines.add("these loggers have no counterpart here: " + String.join(", ", unknown));
+            lines.add("these loggers have no counterpart in Odradek: " + String.join(", ", unknown));
         }
         return lines;
     }
@@ -91,7 +91,7 @@ final class Log4jLog implements ConfiguredLog {
     public void write(
             Instant time, String level, String logger, String message, @Nullable Throwable thrown) {
         if (!context.isStarted()) {
-            // The process ends, and appenders would complain.
+            // The process is exiting, and stopped appenders would report errors.
             return;
         }
         LogEvent event =

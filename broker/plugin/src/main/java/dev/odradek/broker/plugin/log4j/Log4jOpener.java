@@ -6,18 +6,18 @@ import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.status.StatusLogger;
 
-/// Has log4j find and read the configuration, by the rules that Kafka's users know.
+/// Lets log4j find and load the configuration by its usual rules, as in Kafka.
 public final class Log4jOpener implements ConfiguredLog.Opener {
     private static final String LOG4JS_OWN_APPENDER = "DefaultConsole-";
 
-    /// For the loader.
+    /// Called reflectively by the plug-in loader.
     public Log4jOpener() {}
 
     @Override
     public ConfiguredLog open(Runnable changed) throws UnusableConfigurationException {
-        // What the node says while it stops must be heard, so it ends log4j itself.
+        // The node stops log4j itself, so that its shutdown messages are still logged.
         setDefault("log4j2.shutdownHookEnabled", "false");
-        // For files of log4j 1; Kafka's scripts set it by a variable of the environment.
+        // Enables log4j 1 files. Kafka's scripts set this through an environment variable.
         setDefault("log4j1.compatibility", "true");
         var troubles = new Troubles();
         StatusLogger.getLogger().registerListener(troubles);
@@ -27,15 +27,15 @@ public final class Log4jOpener implements ConfiguredLog.Opener {
             if (saysNothing(context.getConfiguration())) {
                 context.stop();
                 throw new UnusableConfigurationException(
-                        troubles.firstOr("it sends nothing anywhere"));
+                        troubles.firstOr("it defines no usable appenders"));
             }
             return new Log4jLog(context, troubles.lines(), changed);
         } catch (RuntimeException e) {
-            // Thrown for some of what is malformed.
+            // Log4j throws for some malformed configurations.
             context.stop();
             throw new UnusableConfigurationException(troubles.firstOr(e.toString()));
         } finally {
-            // Later ones go to standard error.
+            // Later errors go to standard error.
             StatusLogger.getLogger().removeListener(troubles);
         }
     }
@@ -46,7 +46,8 @@ public final class Log4jOpener implements ConfiguredLog.Opener {
         }
     }
 
-    /// Where log4j understood nothing it writes errors alone, and to standard output.
+    /// Whether log4j fell back to its default configuration, which writes only errors, to standard
+    /// output.
     private static boolean saysNothing(Configuration configuration) {
         return configuration.getLoggers().values().stream()
                 .flatMap(logger -> logger.getAppenders().keySet().stream())

@@ -9,11 +9,11 @@ import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.status.StatusData;
 import org.apache.logging.log4j.status.StatusListener;
 
-/// What log4j finds wrong with a configuration while it reads it.
+/// Collects the errors that log4j reports while it loads a configuration.
 final class Troubles implements StatusListener {
     private static final int LINES_MAX = 5;
 
-    /// Parsers show places in a file on lines of their own.
+    /// Parsers print file positions on separate lines, which are joined here.
     private static final Pattern BLANKS = Pattern.compile("\\s+");
 
     private final Set<String> lines = new LinkedHashSet<>();
@@ -43,6 +43,6 @@ final class Troubles implements StatusListener {
 
     @Override
     public void close() {
-        // Nothing is open.
+        // There is nothing to close.
     }
 }

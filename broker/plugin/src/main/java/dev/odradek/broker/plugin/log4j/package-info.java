@@ -1,10 +1,10 @@
-/// Follows the logging configurations of users with log4j, as Kafka does.
-/// [dev.odradek.broker.plugin.PluginLoader] alone loads this package, beside the jars of Kafka's
-/// tools; for all others it is not there.
+/// Applies custom logging configurations with log4j, as Kafka does. Only
+/// [dev.odradek.broker.plugin.PluginLoader] loads this package, together with the jars of Kafka's
+/// tools; it is invisible to all other code.
 ///
 /// Files: those that the configuration names.
 ///
-/// Threads: any; a configuration that is watched has one of log4j's.
+/// Threads: any; a monitored configuration uses one of log4j's threads.
 @NullMarked
 package dev.odradek.broker.plugin.log4j;
 
