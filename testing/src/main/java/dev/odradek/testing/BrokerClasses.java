@@ -20,18 +20,18 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
-/// Loads the broker and its libraries from where the jar of this module keeps them, out of sight of
-/// the tests: their own versions of the same libraries, such as netty's, do no harm, and neither do
-/// the broker's.
+/// Loads the broker and its libraries from inside this module's jar, isolated from the test class
+/// path, so that the tests' versions of the same libraries, such as Netty, never conflict with the
+/// broker's.
 ///
-/// The jar has each library in a folder of its own:
+/// The jar holds each library in its own directory:
 ///
 /// ```
 ///   META-INF/odradek/<library>/<package>/<class>.classdata
 ///   META-INF/odradek/<library>/<resource>
 /// ```
 ///
-/// What is not there comes from the tests' class path: the JDK, SLF4J, the types that both sides
+/// Everything else comes from the test class path: the JDK, SLF4J and the types that both sides
 /// share.
 final class BrokerClasses extends ClassLoader {
     static {
@@ -42,7 +42,7 @@ final class BrokerClasses extends ClassLoader {
     private static final String CLASS_SUFFIX = ".classdata";
     private static final String HOST_CLASS = "dev.odradek.testing.node.EmbeddedHost";
 
-    /// Of this module, but linked with the broker.
+    /// Part of this module, but linked against the broker.
     private static final String NODE_PACKAGE = "dev.odradek.testing.node.";
 
     private final JarFile jar;
@@ -58,7 +58,7 @@ final class BrokerClasses extends ClassLoader {
         this.entries = entries(jar);
     }
 
-    /// By name within its library.
+    /// Indexes the jar entries by their name within their library.
     private static Map<String, JarEntry> entries(JarFile jar) {
         Map<String, JarEntry> found = new HashMap<>();
         for (JarEntry entry : Collections.list(jar.entries())) {
@@ -71,7 +71,7 @@ final class BrokerClasses extends ClassLoader {
         return found;
     }
 
-    /// One for the life of this JVM: the second cluster starts with classes that are warm.
+    /// Holds one loader for the life of the JVM, so that later clusters start with warm classes.
     private static final class Loaded {
         static final ClassLoader LOADER = find();
 
@@ -79,13 +79,13 @@ final class BrokerClasses extends ClassLoader {
             CodeSource source = BrokerClasses.class.getProtectionDomain().getCodeSource();
             try {
                 Path place = Path.of(source.getLocation().toURI());
-                // Within a build of Odradek the classes are on the class path, like any others.
+                // In Odradek's own build, the broker's classes are on the regular class path.
                 return Files.isDirectory(place)
                         ? BrokerClasses.class.getClassLoader()
                         : new BrokerClasses(new JarFile(place.toFile()), source);
             } catch (IOException | URISyntaxException e) {
                 throw new IllegalStateException(
-                        "The broker's classes cannot be read from " + source.getLocation(), e);
+                        "Failed to read the broker's classes from " + source.getLocation(), e);
             }
         }
     }
@@ -96,7 +96,7 @@ final class BrokerClasses extends ClassLoader {
                     Class.forName(HOST_CLASS, true, Loaded.LOADER).getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
-                    "The jar of odradek-testing is not complete: build or download it again", e);
+                    "The odradek-testing jar is incomplete: rebuild it or download it again", e);
         }
     }
 
@@ -128,8 +128,8 @@ final class BrokerClasses extends ClassLoader {
         }
     }
 
-    /// The broker finds resources of its own libraries alone: netty refuses a native library that
-    /// is there twice.
+    /// A bundled resource hides any copy on the test class path, because Netty rejects a native
+    /// library that it finds twice.
     @Override
     public @Nullable URL getResource(String name) {
         JarEntry entry = entries.get(name);
@@ -139,7 +139,7 @@ final class BrokerClasses extends ClassLoader {
         try {
             return URI.create("jar:" + location + "!/" + entry.getName()).toURL();
         } catch (MalformedURLException e) {
-            throw new IllegalStateException("No address for " + entry.getName(), e);
+            throw new IllegalStateException("Failed to build the URL of " + entry.getName(), e);
         }
     }
 

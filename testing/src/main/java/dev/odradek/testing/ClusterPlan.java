@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What a cluster is like. Two with the same plan can be taken for each other.
+/// The configuration of a test cluster. Clusters with equal plans are interchangeable.
 ///
 /// @param nodes 1 or 3
-/// @param properties of every node, stronger than those that a test's node has by default
+/// @param properties applied to every node; they override the test defaults
 record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
-    /// What [#of] sets itself.
+    /// The properties that [#of] sets and that tests must not override.
     private static final Set<String> OWN =
             Set.of(
                     "process.roles",
@@ -23,29 +23,30 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
     ClusterPlan {
         if (nodes != 1 && nodes != 3) {
             throw new IllegalArgumentException(
-                    "A test's cluster has 1 or 3 nodes, not " + nodes + ": change nodes");
+                    "A test cluster must have 1 or 3 nodes, not " + nodes);
         }
         for (String name : OWN) {
             if (properties.containsKey(name)) {
                 throw new IllegalArgumentException(
-                        name + " is not for a test to set: ports and folders are free ones");
+                        name + " cannot be set by a test, because the test cluster chooses" + " its own roles, ports and directories");
             }
         }
         properties = Map.copyOf(properties);
     }
 
-    /// The properties of one node.
+    /// Returns the properties of one node.
     ///
-    /// @param voters as `controller.quorum.voters` has them; empty for a node alone
-    /// @param port for clients, 0 for any
-    /// @param controllerPort 0 for any
-    /// @param directory where the node keeps everything
+    /// @param voters the value of `controller.quorum.voters`; empty for a single node
+    /// @param port the client port; 0 for any free port
+    /// @param controllerPort 0 for any free port
+    /// @param directory the node's data directory
     Map<String, String> of(
             int nodeId, String voters, int port, int controllerPort, String directory) {
         Map<String, String> values = new TreeMap<>();
         String replicas = Integer.toString(nodes);
         String inSync = Integer.toString(nodes / 2 + 1);
-        // One partition each: a test has few groups, and waits for the first one.
+        // One partition per internal topic, because a test has few groups and waits for the first
+        // one.
         values.put("offsets.topic.num.partitions", "1");
         values.put("offsets.topic.replication.factor", replicas);
         values.put("transaction.state.log.num.partitions", "1");
@@ -57,9 +58,9 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
         values.put("default.replication.factor", replicas);
         values.put("min.insync.replicas", inSync);
         values.put("group.initial.rebalance.delay.ms", "0");
-        // Nothing here outlives the test, so no power cut can take it.
+        // The data does not outlive the test, so it need not survive a power failure.
         values.put("odradek.flush.window.ms", "0");
-        // Clients stay connected when the test moves the time, and no request seems slow.
+        // When a test advances the clock, clients stay connected and no request is logged as slow.
         values.put("connections.max.idle.ms", "-1");
         values.put("odradek.slow.request.ms", "0");
         values.putAll(properties);

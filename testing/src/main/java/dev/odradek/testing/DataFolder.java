@@ -13,18 +13,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A new folder for the data of one cluster, deleted when it is closed. The folders of processes
-/// that were killed are deleted by the next one that makes a folder beside them: a lock tells who
-/// lives.
+/// A temporary directory for the data of one cluster, deleted when it is closed. Directories left
+/// by killed processes are deleted by the next process that creates one beside them; a file lock
+/// marks those still in use.
 final class DataFolder implements AutoCloseable {
     private static final String PREFIX = "odradek-test-";
     private static final String LOCK = "in-use";
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    /// Containers have 64 MB there, which a test may fill.
+    /// The free space required to use `/dev/shm`. Containers have only 64 MB there, which a test
+    /// may fill.
     private static final long MEMORY_BYTES_LEAST = 1L << 30;
 
-    /// A folder that is younger may be about to be locked.
+    /// A younger directory may be about to be locked by its creator.
     private static final long LEFT_BEHIND_MS = 60_000;
 
     private final Path path;
@@ -58,7 +59,7 @@ final class DataFolder implements AutoCloseable {
         return inMemory ? MEMORY : Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
     }
 
-    /// @param untilMs folders that were changed later stay
+    /// @param untilMs directories modified after this time are kept
     static void deleteLeftBehind(Path parent, long untilMs) throws IOException {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path folder : found) {
@@ -73,11 +74,11 @@ final class DataFolder implements AutoCloseable {
         try {
             deleteTree(folder);
         } catch (IOException | UncheckedIOException e) {
-            // Another process deletes it as well; what is left then is for the next one.
+            // Another process is deleting it too. Any remainder is left for the next cleanup.
         }
     }
 
-    /// What cannot be looked at belongs to another user, or is being deleted.
+    /// A directory that cannot be inspected belongs to another user or is being deleted.
     private static boolean isLeftBehind(Path folder, long untilMs) {
         try (FileChannel channel =
                         FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE);
@@ -99,7 +100,7 @@ final class DataFolder implements AutoCloseable {
             deleteTree(path);
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "The data of a test's broker cannot be deleted from " + path, e);
+                    "Failed to delete the test cluster's data in " + path, e);
         }
     }
 

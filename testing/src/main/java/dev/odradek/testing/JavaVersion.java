@@ -1,12 +1,12 @@
 package dev.odradek.testing;
 
-/// The Java that the broker needs.
+/// Checks the Java version that the broker requires.
 final class JavaVersion {
     private static final int LEAST = 25;
 
     private JavaVersion() {}
 
-    /// @throws IllegalStateException when this one is older, with what to do
+    /// @throws IllegalStateException if this JVM is too old; the message explains the fix
     static void check() {
         check(Runtime.version().feature(), System.getProperty("java.home", "unknown"));
     }
@@ -14,14 +14,7 @@ final class JavaVersion {
     static void check(int feature, String home) {
         if (feature < LEAST) {
             throw new IllegalStateException(
-                    "Odradek needs Java "
-                            + LEAST
-                            + " or later, but this test runs on Java "
-                            + feature
-                            + " in "
-                            + home
-                            + ": name a newer one to your build, by <jvm> or <jdkToolchain> of"
-                            + " maven-surefire-plugin or by javaLauncher of Gradle's test task");
+                    "Odradek needs Java " + LEAST + " or later, but this test runs on Java " + feature + " in " + home + ": select a newer JDK with <jvm> or <jdkToolchain> in" + " maven-surefire-plugin, or with javaLauncher in Gradle's test" + " task");
         }
     }
 }

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// Does what [WithOdradek] says. Works with JUnit from 5.9 on, and so calls what is deprecated in
-/// 6.
+/// Implements [WithOdradek]. Supports JUnit 5.9 and later, and therefore calls APIs that are
+/// deprecated in JUnit 6.
 ///
-/// The store of a context closes what was put there when the class or the test ends, and shows to a
-/// nested class what its outer one has.
+/// A context's store closes its values when the class or test ends, and makes an outer class's
+/// values visible to nested classes.
 @SuppressWarnings("deprecation")
 final class OdradekExtension
         implements BeforeAllCallback,
@@ -30,7 +30,7 @@ final class OdradekExtension
                 ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(OdradekExtension.class);
 
-    /// What a class or a test has while it runs.
+    /// The cluster of a test class or method while it runs.
     private static final class Use implements Store.CloseableResource, AutoCloseable {
         final AnnotatedElement annotated;
         final TestCluster cluster;
@@ -53,7 +53,7 @@ final class OdradekExtension
         }
     }
 
-    /// A cluster that ends with the whole run.
+    /// A shared cluster, which is closed at the end of the test run.
     private record Shared(TestCluster cluster) implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
@@ -61,8 +61,8 @@ final class OdradekExtension
         }
     }
 
-    /// With one instance for all tests this comes before [#beforeAll]; Spring makes its context in
-    /// between.
+    /// With one instance per class, this is called before [#beforeAll], and Spring creates its
+    /// context in between.
     @Override
     public void preConstructTestInstance(
             TestInstanceFactoryContext factoryContext, ExtensionContext context) {
@@ -130,10 +130,7 @@ final class OdradekExtension
         Use use = context.getStore(NAMESPACE).get(Use.class, Use.class);
         if (use == null) {
             throw new ParameterResolutionException(
-                    "No broker runs yet for "
-                            + parameter.getParameter()
-                            + ": a constructor or @BeforeAll method gets one when @WithOdradek is on"
-                            + " the class");
+                    "No broker is running yet for " + parameter.getParameter() + ": to inject one into a constructor or @BeforeAll method, put" + " @WithOdradek on the class");
         }
         return parameter.isAnnotated(BootstrapServers.class)
                 ? use.cluster.bootstrapServers()

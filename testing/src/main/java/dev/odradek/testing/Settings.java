@@ -3,11 +3,11 @@ package dev.odradek.testing;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Settings in the form `name=value`.
+/// Parses settings of the form `name=value`.
 final class Settings {
     private Settings() {}
 
-    /// @throws IllegalArgumentException when one has another form
+    /// @throws IllegalArgumentException if a setting has another form
     static Map<String, String> parse(String where, String... settings) {
         Map<String, String> parsed = new TreeMap<>();
         for (String setting : settings) {

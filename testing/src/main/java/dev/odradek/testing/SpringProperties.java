@@ -4,9 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells Spring where the broker is, by the system properties that its tests read: the first is
-/// Spring Boot's setting for clients, the second what `@EmbeddedKafka` sets. Closing brings back
-/// what was there before.
+/// Points Spring at the broker through system properties: Spring Boot's client setting, and the one
+/// that `@EmbeddedKafka` sets. Closing restores the previous values.
 final class SpringProperties implements AutoCloseable {
     static final List<String> NAMES =
             List.of("spring.kafka.bootstrap-servers", "spring.embedded.kafka.brokers");
@@ -27,7 +26,7 @@ final class SpringProperties implements AutoCloseable {
     @Override
     public void close() {
         for (String name : NAMES) {
-            // Of tests that run at the same time, the last one to begin has it.
+            // With concurrent tests, the property belongs to the one that started last.
             if (servers.equals(System.getProperty(name))) {
                 String old = before.get(name);
                 if (old == null) {

@@ -1,10 +1,10 @@
 package dev.odradek.testing;
 
-/// Where the data of a [TestCluster] lies until it is closed.
+/// Where a [TestCluster] keeps its data until it is closed.
 public enum Storage {
-    /// In memory, where the system has a folder there with room for it (`/dev/shm` of Linux);
-    /// elsewhere as [#FOLDER].
+    /// In memory, if the system has a memory-backed directory with enough space (`/dev/shm` on
+    /// Linux); otherwise like [#FOLDER].
     MEMORY,
-    /// In a folder for temporary files (`java.io.tmpdir`).
+    /// In the temporary directory (`java.io.tmpdir`).
     FOLDER
 }

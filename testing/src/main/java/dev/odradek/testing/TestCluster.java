@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Odradek within the JVM of a test: one node or three, on free ports of 127.0.0.1.
+/// An Odradek cluster of one or three nodes that runs inside the test's JVM, on free ports of
+/// 127.0.0.1.
 ///
 /// ```java
 /// try (TestCluster cluster = TestCluster.builder().topic("orders", 3).start()) {
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 /// }
 /// ```
 ///
-/// Any thread may call it. Closing ends its threads, frees its ports and deletes its data.
+/// Thread-safe. Closing the cluster stops its threads, frees its ports and deletes its data.
 public final class TestCluster implements AutoCloseable {
     private static final String CLIENTS = "PLAINTEXT";
     private static final int BIND_ATTEMPTS = 10;
@@ -56,7 +57,7 @@ public final class TestCluster implements AutoCloseable {
                                 .collect(Collectors.joining(","));
     }
 
-    /// One node, with nothing on it.
+    /// Starts a single-node cluster with no topics.
     public static TestCluster start() {
         return builder().start();
     }
@@ -71,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
             try {
                 return startOn(plan, controllerPorts(plan.nodes()));
             } catch (BindException e) {
-                // Another process was quicker; the next ports are others.
+                // Another process took one of the ports. Retry with new ones.
                 if (attempt == BIND_ATTEMPTS) {
                     throw notStarted(e);
                 }
@@ -103,11 +104,11 @@ public final class TestCluster implements AutoCloseable {
 
     private static IllegalStateException notStarted(Throwable cause) {
         return new IllegalStateException(
-                "The test's broker cannot start: " + cause.getMessage(), cause);
+                "The test cluster failed to start: " + cause.getMessage(), cause);
     }
 
-    /// Nodes must know each other's before they start: ports that were free a moment ago. A node
-    /// alone takes any.
+    /// Picks ports that are currently free, because nodes must know each other's controller ports
+    /// before they start. A single node binds to any port.
     private static List<Integer> controllerPorts(int nodes) throws IOException {
         if (nodes == 1) {
             return List.of(0);
@@ -151,52 +152,48 @@ public final class TestCluster implements AutoCloseable {
             if (e.getCause() instanceof IllegalArgumentException refused) {
                 throw new IllegalArgumentException(refused.getMessage(), refused);
             }
-            throw new IllegalStateException("The test's broker failed: " + e.getCause(), e);
+            throw new IllegalStateException("The test cluster failed: " + e.getCause(), e);
         }
     }
 
-    /// Where the data lies, a folder for each node.
+    /// The data directory, with one subdirectory per node.
     Path data() {
         return data.path();
     }
 
-    /// What clients take as `bootstrap.servers`: every node, whether it runs or not.
+    /// Returns the value for the clients' `bootstrap.servers`. It lists every node, including
+    /// stopped ones.
     public synchronized String bootstrapServers() {
         return ports.values().stream()
                 .map(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
     }
 
-    /// Creates a topic with as many replicas as there are nodes; returns when every node knows it.
+    /// Creates a topic with one replica per node, and waits until every running node knows it.
     ///
-    /// @throws IllegalArgumentException when the cluster refuses it, with its reason
+    /// @throws IllegalArgumentException if the cluster rejects the topic; the message gives the
+    ///   reason
     public void createTopic(String name, int partitions) {
         createTopic(name, partitions, Map.of());
     }
 
-    /// The same, with settings of its own such as `cleanup.policy`.
+    /// Like [#createTopic(String, int)], with topic configs such as `cleanup.policy`.
     public void createTopic(String name, int partitions, Map<String, String> configs) {
         List<HostedNode> nodes = running();
         await(List.of(nodes.get(0).createTopic(name, partitions, -1, configs)));
         await(nodes.stream().map(node -> node.knows(name)).toList());
     }
 
-    /// Creates a topic unless another test has.
+    /// Creates a topic unless another test has already created it.
     ///
-    /// @throws IllegalArgumentException when it is there with another number of partitions
+    /// @throws IllegalArgumentException if it exists with a different partition count
     synchronized void ensureTopic(String name, int partitions, Map<String, String> configs) {
         int there = running().get(0).partitions(name);
         if (there == 0) {
             createTopic(name, partitions, configs);
         } else if (there != partitions) {
             throw new IllegalArgumentException(
-                    "Topic "
-                            + name
-                            + " of the shared cluster has "
-                            + there
-                            + " partitions, not "
-                            + partitions
-                            + ": want as many as the other tests do, or do not share it");
+                    "Topic " + name + " of the shared cluster has " + there + " partitions, not " + partitions + ": use the same partition count as the other tests, or do not" + " share the cluster");
         }
     }
 
@@ -204,41 +201,42 @@ public final class TestCluster implements AutoCloseable {
         if (running.isEmpty()) {
             throw new IllegalStateException(
                     closed
-                            ? "The test's broker is closed"
-                            : "Every node is stopped: start one first, by startNode");
+                            ? "The test cluster is closed"
+                            : "All nodes are stopped: call startNode first");
         }
         return List.copyOf(running.values());
     }
 
-    /// Moves the clock of all nodes forward, for retention, sessions of consumers and timeouts of
-    /// transactions; clients keep their own. Returns when what this made due has begun.
+    /// Advances the clock of all nodes, to trigger retention, consumer session timeouts and
+    /// transaction timeouts. Client clocks are not affected. Returns once the tasks that became due
+    /// have started.
     ///
-    /// @param duration not negative
+    /// @param duration must not be negative
     public void advance(Duration duration) {
         if (duration.isNegative()) {
             throw new IllegalArgumentException(
-                    "The time of a broker never goes back, as by " + duration);
+                    "The duration must not be negative: " + duration);
         }
         host.advance(duration);
     }
 
-    /// Stops a node in good order; the others take over what it led.
+    /// Stops a node with a controlled shutdown. The other nodes take over its leaderships.
     ///
-    /// @param nodeId from 1
+    /// @param nodeId starting at 1
     public synchronized void stopNode(int nodeId) {
         HostedNode node = running.get(nodeId);
         if (node == null) {
-            throw new IllegalArgumentException("Node " + nodeId + " does not run" + whichRun());
+            throw new IllegalArgumentException("Node " + nodeId + " is not running" + whichRun());
         }
         await(List.of(node.leave()));
         running.remove(nodeId);
         node.close();
     }
 
-    /// Starts a node again that was stopped, with its data and at its old port; returns when it
-    /// serves clients.
+    /// Restarts a stopped node with its data and its previous port, and waits until it serves
+    /// clients.
     ///
-    /// @param nodeId from 1
+    /// @param nodeId starting at 1
     public synchronized void startNode(int nodeId) {
         if (closed || !ports.containsKey(nodeId) || running.containsKey(nodeId)) {
             throw new IllegalArgumentException("Node " + nodeId + " is not stopped" + whichRun());
@@ -252,10 +250,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private String whichRun() {
-        return closed ? ": the cluster is closed" : "; those that run: " + running.keySet();
+        return closed ? ": the cluster is closed" : "; running nodes: " + running.keySet();
     }
 
-    /// Ends all nodes at once, and deletes their data. Does nothing the second time.
+    /// Stops all nodes immediately and deletes their data. Further calls have no effect.
     @Override
     public synchronized void close() {
         if (closed) {

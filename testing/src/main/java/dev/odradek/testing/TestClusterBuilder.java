@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Says what a [TestCluster] is to be like.
+/// Configures and starts a [TestCluster].
 public final class TestClusterBuilder {
     private final Map<String, String> properties = new TreeMap<>();
     private final Map<String, NewTopic> topics = new LinkedHashMap<>();
@@ -21,18 +21,18 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /// A setting of every node, as in `server.properties`.
+    /// Sets a property on every node, as in `server.properties`.
     public TestClusterBuilder property(String name, String value) {
         properties.put(name, value);
         return this;
     }
 
-    /// A topic that is there when [#start] returns.
+    /// Adds a topic that exists when [#start] returns.
     public TestClusterBuilder topic(String name, int partitions) {
         return topic(name, partitions, Map.of());
     }
 
-    /// The same, with settings of its own.
+    /// Like [#topic(String, int)], with topic configs.
     public TestClusterBuilder topic(String name, int partitions, Map<String, String> configs) {
         topics.put(name, new NewTopic(partitions, Map.copyOf(configs)));
         return this;
@@ -43,10 +43,10 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /// Starts the cluster; returns when it serves clients.
+    /// Starts the cluster and waits until it serves clients.
     ///
-    /// @throws IllegalArgumentException when nodes, properties or topics are not possible
-    /// @throws IllegalStateException when the cluster cannot start
+    /// @throws IllegalArgumentException if the node count, a property or a topic is invalid
+    /// @throws IllegalStateException if the cluster fails to start
     public TestCluster start() {
         TestCluster cluster = TestCluster.start(new ClusterPlan(nodes, properties, storage));
         try {

@@ -4,7 +4,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A topic that is there when the test begins.
+/// A topic to create before the test starts.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({})
 public @interface Topic {
@@ -12,6 +12,6 @@ public @interface Topic {
 
     int partitions() default 1;
 
-    /// Its settings, as `cleanup.policy=compact`.
+    /// The topic configs, such as `cleanup.policy=compact`.
     String[] configs() default {};
 }

@@ -13,24 +13,24 @@ import org.apache.kafka.tools.TopicCommand;
 import org.apache.kafka.tools.consumer.ConsoleConsumer;
 import org.apache.kafka.tools.consumer.group.ConsumerGroupCommand;
 
-/// Uses the tools that people call most: `TrainingRun <address of a node>`. The status is 1 when
-/// one of them failed.
+/// Runs the most commonly used tools: `TrainingRun <node address>`. Exits with status 1 if any of
+/// them failed.
 public final class TrainingRun {
     private static final String TOPIC = "first";
 
     private TrainingRun() {}
 
-    /// What main methods are.
+    /// The main method of a tool.
     @FunctionalInterface
     private interface Tool {
         void main(String[] args) throws Exception;
     }
 
-    /// @param args the address of a node that holds nothing yet
+    /// @param args the address of a node that has no topics yet
     public static void main(String[] args) throws Exception {
         String node = args[0];
         var status = new AtomicInteger();
-        // A tool ends with it, so there is nothing left to stop when it succeeds.
+        // A tool calls exit as its last step, so after a success there is nothing left to stop.
         Exit.setExitProcedure((ended, _) -> status.compareAndSet(0, ended));
         System.setOut(
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));

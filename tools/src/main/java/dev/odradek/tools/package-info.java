@@ -1,7 +1,7 @@
-/// Makes Apache Kafka's own tools start fast: they are used once, in one process, and the JVM that
-/// lives through it writes down what it loaded and linked. The tools themselves are Kafka's.
+/// Speeds up the startup of Apache Kafka's own tools. They are run once in a single process, whose
+/// JVM records the classes that it loaded and linked. The tools themselves are Kafka's.
 ///
-/// Owns no state, no files and no threads.
+/// Owns no state, files or threads.
 @NullMarked
 package dev.odradek.tools;
 

@@ -6,13 +6,13 @@ import java.util.Map;
 
 /// The nodes of one cluster, and the clock that they share.
 public interface BrokerHost {
-    /// Opens a node, and begins to start it. Its directory is formatted unless it is.
+    /// Opens a node and begins its startup. Its directory is formatted first if necessary.
     ///
-    /// @param properties those of `server.properties`
-    /// @throws IllegalArgumentException when a node cannot start with these properties
-    /// @throws java.net.BindException when a port is taken
+    /// @param properties the contents of `server.properties`
+    /// @throws IllegalArgumentException if a node cannot start with these properties
+    /// @throws java.net.BindException if a port is in use
     HostedNode open(Map<String, String> properties) throws IOException;
 
-    /// Moves the clock forward; returns when all that this made due has run.
+    /// Advances the clock, and waits until the timers that became due have run.
     void advance(Duration duration);
 }

@@ -3,28 +3,28 @@ package dev.odradek.testing.host;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// One node, opened.
+/// An open node.
 public interface HostedNode {
-    /// Completes when clients are served.
+    /// Completes when the node serves clients.
     CompletableFuture<Void> started();
 
-    /// The port that a listener is bound to.
+    /// Returns the port that a listener is bound to.
     int port(String listener);
 
-    /// Completes when the topic is created; exceptionally with an [IllegalArgumentException] when
-    /// the cluster refuses it.
+    /// Creates a topic. The future fails with an [IllegalArgumentException] if the cluster rejects
+    /// it.
     ///
-    /// @param replicas -1 for the default of the cluster
+    /// @param replicas the replication factor; -1 for the cluster default
     CompletableFuture<Void> createTopic(
             String name, int partitions, int replicas, Map<String, String> configs);
 
-    /// Completes when clients of this node find the topic.
+    /// Completes when the topic is in this node's metadata.
     CompletableFuture<Void> knows(String topic);
 
-    /// How many partitions the topic has, as far as this node knows; 0 when there is none.
+    /// Returns the topic's partition count in this node's metadata; 0 if the topic is unknown.
     int partitions(String topic);
 
-    /// Hands over what others can do as well; completes when the node may be closed.
+    /// Starts a controlled shutdown. The future completes when the node may be closed.
     CompletableFuture<Void> leave();
 
     void close();

@@ -1,5 +1,5 @@
-/// Between the test and the broker's own classes, which a class loader of theirs loads: only types
-/// of the JDK go through. Not for tests.
+/// The interface between tests and the broker's classes, which have their own class loader. Only
+/// JDK types cross it. Not for use by tests.
 @NullMarked
 package dev.odradek.testing.host;
 

@@ -36,12 +36,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs nodes in this process, on its threads, files and sockets.
+/// Runs nodes in this process, with real threads, files and sockets.
 public final class EmbeddedHost implements BrokerHost {
     private static final Logger log = LoggerFactory.getLogger(EmbeddedHost.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// A queue that is busy for longer has met a bug; what is due runs all the same.
+    /// A queue that stays busy for longer has hit a bug. Its due timers still run later.
     private static final long ROUSE_MS_MAX = 10_000;
 
     private final MovedClock clock = new MovedClock();
@@ -101,7 +101,7 @@ public final class EmbeddedHost implements BrokerHost {
     }
 
     private static void onStorageLost(Throwable failure) {
-        log.error("The broker of this test can serve nobody any more: {}", failure.getMessage());
+        log.error("The test broker's storage failed, and it can no longer serve clients: {}", failure.getMessage());
     }
 
     @Override

@@ -4,14 +4,14 @@ import dev.odradek.base.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The machine's clock, as many nanoseconds ahead as a test has moved it. Any thread.
+/// The system clock plus the offset by which a test has advanced it. Thread-safe.
 final class MovedClock implements Clock {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final Clock machine = Clock.system();
     private final AtomicLong aheadNanos = new AtomicLong();
 
-    /// @throws ArithmeticException when the clock would be more than 292 years ahead
+    /// @throws ArithmeticException if the clock would be more than 292 years ahead
     void advance(Duration duration) {
         aheadNanos.accumulateAndGet(duration.toNanos(), Math::addExact);
     }

@@ -53,13 +53,7 @@ final class OpenedNode implements HostedNode {
             ErrorCode error = ErrorCode.of(result.errorCode());
             if (error != ErrorCode.NONE) {
                 throw new IllegalArgumentException(
-                        "Topic "
-                                + name
-                                + " cannot be created: "
-                                + error
-                                + (result.errorMessage() == null
-                                        ? ""
-                                        : ", " + result.errorMessage()));
+                        "Failed to create topic " + name + ": " + error + (result.errorMessage() == null ? "" : ", " + result.errorMessage()));
             }
         }
     }

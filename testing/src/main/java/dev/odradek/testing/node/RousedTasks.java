@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Tasks whose queues can be told to look at the clock again: they sleep until the next timer is
-/// due, as far as they knew when they fell asleep.
+/// Tasks whose queues can be woken up after the clock has advanced. A queue otherwise sleeps for
+/// the delay that it computed for its next timer.
 final class RousedTasks implements Tasks {
     private final Tasks tasks;
     private final List<TaskQueue> queues = new CopyOnWriteArrayList<>();
@@ -18,17 +18,17 @@ final class RousedTasks implements Tasks {
         this.tasks = tasks;
     }
 
-    /// Completes when every queue has run the timers that are due now.
+    /// Wakes all queues. The future completes when each has run the timers that are now due.
     CompletableFuture<Void> rouse() {
         return CompletableFuture.allOf(
                 queues.stream().map(RousedTasks::rouse).toArray(CompletableFuture[]::new));
     }
 
-    /// A queue runs what is due before the next task.
+    /// A queue runs its due timers before its next task.
     private static CompletableFuture<Void> rouse(TaskQueue queue) {
         var roused = new CompletableFuture<Void>();
         if (!queue.offer(() -> roused.complete(null))) {
-            // Closed; or so full that it is awake.
+            // The queue is closed, or so full that it is already awake.
             roused.complete(null);
         }
         return roused;

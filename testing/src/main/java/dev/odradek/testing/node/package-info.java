@@ -1,4 +1,5 @@
-/// The side of the broker, loaded together with the broker's own classes. Not for tests.
+/// The broker's side of the test cluster, loaded together with the broker's classes. Not for use by
+/// tests.
 @NullMarked
 package dev.odradek.testing.node;
 
