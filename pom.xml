@@ -8,7 +8,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Odradek</name>
-  <description>A broker that speaks the Apache Kafka protocol.</description>
+  <description>A broker compatible with Apache Kafka.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- From the bottom up: each module uses only those before it. docs/internals/architecture.md has the diagram. -->
+  <!-- In dependency order: each module uses only those before it. See the diagram in docs/internals/architecture.md. -->
   <modules>
     <module>base</module>
     <module>sim</module>
@@ -52,7 +52,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- The release whose message definitions the build reads, and the oracle of every compatibility test. -->
+    <!-- The Kafka release whose message definitions the build reads, and which all compatibility tests use as their oracle. -->
     <kafka.version>4.3.2</kafka.version>
     <!-- For kafka-shell, connect-file, connect-basic-auth-extension and trogdor, whose 4.3.2 jars the build cannot resolve. -->
     <kafka.extras.version>4.3.1</kafka.extras.version>
@@ -65,10 +65,10 @@
     <pcollections.version>4.0.2</pcollections.version>
     <re2j.version>1.8</re2j.version>
     <hash4j.version>0.22.0</hash4j.version>
-    <!-- That of Kafka: its tools are on the class path of our tests. -->
+    <!-- Same version as Kafka, whose tools are on the test class path. -->
     <argparse4j.version>0.7.0</argparse4j.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <!-- That of Kafka. -->
+    <!-- Same version as Kafka. -->
     <log4j.version>2.25.4</log4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -86,7 +86,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
-    <!-- One line is all a test run prints about itself; what a test needs on its JVM's command line goes here. -->
+    <!-- JVM options for tests. Add options here that tests need, or that keep JVM warnings out of the test output. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <skipITs>false</skipITs>
     <!-- JUnit tag expression that selects the tests. The profiles `long` and `named-tests-alone` override it. -->
@@ -180,7 +180,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:ReferenceEquality:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:StreamResourceLeak:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:WaitNotInLoop:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:OperatorPrecedence:ERROR -Xep:UnnecessaryParentheses:OFF</arg>
-              <!-- The compiler does not run long enough for Java's second one: without it a build takes half the time. -->
+              <!-- javac does not run long enough to benefit from the C2 compiler. Disabling C2 halves the build time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -209,7 +209,7 @@
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>1C</forkCount>
-            <!-- Simulations take longest, and so begin early. -->
+            <!-- Simulations take longest, so they start first. -->
             <runOrder>reversealphabetical</runOrder>
             <includes><include>**/*Test.java</include></includes>
           </configuration>
@@ -227,7 +227,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Tests of whole processes, *IT: their failures are told, and end the build, once all have run. -->
+      <!-- Process-level tests (*IT). Failures are reported, and fail the build, after all tests have run. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -238,7 +238,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Says in one line what is missing and where it looked; the toolchain's own message does neither. -->
+      <!-- Reports a missing JDK and the searched locations in one line. The toolchain plugin's message has neither. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -263,12 +263,12 @@
           <execution>
             <id>find-jdk-25</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
-            <!-- Never Maven's own JDK: a forked `java` would then be the first on the PATH, of whatever version. -->
+            <!-- Never use Maven's own JDK: a forked `java` would then be the first on the PATH, of any version. -->
             <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- A module declares what it uses, and nothing else. -->
+      <!-- Checks that each module declares exactly the dependencies that it uses. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -280,7 +280,7 @@
             <configuration>
               <failOnWarning>true</failOnWarning>
               <ignoredUsedUndeclaredDependencies>
-                <!-- What junit-jupiter gathers, and what the oracle's jars bring: tests alone see them. -->
+                <!-- Transitive test dependencies of junit-jupiter and of the oracle's jars. -->
                 <dependency>org.junit.jupiter:*</dependency>
                 <dependency>org.opentest4j:*</dependency>
                 <dependency>org.apache.kafka:*</dependency>
@@ -289,9 +289,9 @@
               <ignoredUnusedDeclaredDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
                 <dependency>org.assertj:assertj-core</dependency>
-                <!-- The oracle is also run as a process, or read by name. -->
+                <!-- The oracle's jars are also run as processes, or loaded by name. -->
                 <dependency>org.apache.kafka:*</dependency>
-                <!-- Its annotations may be all on packages, which leaves no trace in a class. -->
+                <!-- A module may use these annotations only on packages, which leaves no reference in its classes. -->
                 <dependency>org.jspecify:jspecify</dependency>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
@@ -305,7 +305,7 @@
   </build>
 
   <profiles>
-    <!-- For those who only use what they build: half of the compiler's time is checks. -->
+    <!-- For builds that are only run, not developed: the static checks take half of the compile time. -->
     <profile>
       <id>without-checks</id>
       <build>
@@ -342,7 +342,7 @@
         <test.jit.level>4</test.jit.level>
       </properties>
     </profile>
-    <!-- `-Dtest=` names any test, even an *IT or one tagged `long`: surefire runs it, and nothing else runs. -->
+    <!-- `-Dtest=` selects any test, even an *IT or one tagged `long`. Surefire runs it, and no other tests run. -->
     <profile>
       <id>named-tests-alone</id>
       <activation><property><name>test</name></property></activation>
@@ -352,7 +352,8 @@
         <test.jit.level>4</test.jit.level>
       </properties>
     </profile>
-    <!-- Formatting needs a JDK of at least 21 under Maven itself; `JAVA_HOME=<jdk 25> mvn spotless:apply` mends. -->
+    <!-- The formatter requires Maven itself to run on JDK 21 or later. Fix violations with `JAVA_HOME=<jdk 25> mvn
+         spotless:apply`. -->
     <profile>
       <id>format</id>
       <activation><jdk>[25,)</jdk></activation>

@@ -9,14 +9,14 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-base</artifactId>
-  <name>Odradek base: what a node stands on</name>
+  <name>Odradek base: shared runtime and utilities</name>
 
   <dependencies>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- BuildChecksTest runs the compiler's checks with them. -->
+    <!-- BuildChecksTest runs the compiler checks with these dependencies. -->
     <dependency>
       <groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version>
       <scope>test</scope>
@@ -36,7 +36,7 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- Run by the javac that BuildChecksTest starts. -->
+              <!-- Used by the javac process that BuildChecksTest starts. -->
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>com.google.errorprone:error_prone_core</dependency>
                 <dependency>com.uber.nullaway:nullaway</dependency>

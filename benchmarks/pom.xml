@@ -9,13 +9,13 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-benchmarks</artifactId>
-  <name>Odradek benchmarks: side by side with Apache Kafka, and of the parts</name>
+  <name>Odradek benchmarks: comparison with Apache Kafka, and microbenchmarks</name>
 
   <properties>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.logging.config.file="${project.basedir}/logging.properties"</test.jvm.args>
-    <!-- JMH and Apache Kafka's libraries reach for memory in the old way. -->
+    <!-- JMH and Apache Kafka's libraries access memory through sun.misc.Unsafe. -->
   </properties>
 
   <dependencies>
@@ -27,7 +27,8 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>runtime</scope></dependency>
 
-    <!-- Of the parts: ours beside Kafka's own classes, which no other module may have on its class path to run. -->
+    <!-- For the microbenchmarks, which compare Odradek's classes with Kafka's. No other module may have these Kafka classes on
+         its runtime class path. -->
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-log</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-groups</artifactId></dependency>
@@ -61,7 +62,7 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- The broker's modules come with odradek-broker. -->
+              <!-- The broker's modules are transitive dependencies of odradek-broker. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>dev.odradek:odradek-broker-*</dependency>
               </ignoredUsedUndeclaredDependencies>
@@ -71,7 +72,7 @@
               </ignoredUnusedDeclaredDependencies>
             </configuration>
           </execution>
-          <!-- What the script puts on the class path of the benchmarks. -->
+          <!-- Copies the jars that the scripts put on the benchmarks' class path. -->
           <execution>
             <id>libraries</id>
             <phase>prepare-package</phase>

@@ -13,7 +13,7 @@
 
   <properties>
     <broker.folder>${project.basedir}</broker.folder>
-    <!-- Those for which every codec has a library. -->
+    <!-- The platforms for which every codec has a native library. -->
     <native.machines>**/linux/amd64/*.so,**/linux/aarch64/*.so,**/linux/ppc64le/*.so,**/linux/riscv64/*.so,**/linux/s390x/*.so,**/Linux/x86_64/*.so,**/Linux/x86_64-musl/*.so,**/Linux/aarch64/*.so,**/Linux/ppc64le/*.so,**/Linux/riscv64/*.so,**/Linux/s390x/*.so</native.machines>
   </properties>
 
@@ -40,7 +40,8 @@
 
   <build>
     <plugins>
-      <!-- What bin/ puts on the class path. Before the jar, so that a jar says that the libraries are all there. -->
+      <!-- Copies the jars that bin/ puts on the class path. Runs before the broker's jar is built, so that the jar's existence
+           implies that all libraries are present. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -48,7 +49,7 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- Tests only. To declare these in the scope `test` would take them out of the product. -->
+              <!-- Used only by tests. Declaring them with test scope would remove them from the distribution. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>io.netty:*</dependency>
               </ignoredUsedUndeclaredDependencies>
@@ -68,8 +69,9 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- Found where bin/ says they are, they need not be unpacked to /tmp at every start, which may be read-only or
-               run no programs. Those of the codecs have the same name on each machine, so each machine has a folder. -->
+          <!-- Unpacks the native libraries to the path that bin/ sets, so that they are not unpacked at every start to /tmp,
+               which may be read-only or noexec. Each platform has its own directory, because the codec libraries have the same
+               names on all. -->
           <execution>
             <id>native-libraries</id>
             <phase>prepare-package</phase>
@@ -81,7 +83,7 @@
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   <pattern>^(META-INF/native|.*[Ll]inux)/(.*)</pattern><replacement>$2</replacement>
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                <!-- The machines' names are those of bash's HOSTTYPE, which bin/odradek-jdk.sh uses. -->
+                <!-- The platform names are those of bash's HOSTTYPE, which bin/odradek-jdk.sh uses. -->
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   <pattern>^amd64/</pattern><replacement>x86_64/</replacement>
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
@@ -90,7 +92,7 @@
                 </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
               </fileMappers>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
-              <!-- What has been unpacked is known where it lies, so that it comes again when the folder is gone. -->
+              <!-- The markers are stored with the unpacked files, so that deleting the directory unpacks them again. -->
               <markersDirectory>${project.build.directory}/native/unpacked</markersDirectory>
             </configuration>
           </execution>

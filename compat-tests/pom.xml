@@ -9,14 +9,14 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-compat-tests</artifactId>
-  <name>Odradek compat-tests: stock clients and tools against real processes</name>
+  <name>Odradek compat-tests: Kafka clients and tools against real processes</name>
 
   <properties>
     <older.kafka.version>3.9.1</older.kafka.version>
   </properties>
 
-  <!-- No module of ours: the tests know the broker by its scripts, its sockets and its files alone. In src/main is what
-       starts and watches broker processes, since the benchmarks do that, too. -->
+  <!-- No dependency on Odradek's modules: the tests use only the broker's scripts, sockets and files. The harness that starts
+       and monitors broker processes is in src/main, because the benchmarks use it too. -->
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
@@ -41,10 +41,10 @@
             <id>check-dependencies</id>
             <configuration>
               <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- What testcontainers brings: the engine's own calls. -->
+                <!-- The Docker API client, a transitive dependency of Testcontainers. -->
                 <dependency>com.github.docker-java:*</dependency>
               </ignoredUsedUndeclaredDependencies>
-              <!-- The log of the clients under test. -->
+              <!-- Logging for the clients under test. -->
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>org.apache.logging.log4j:*</dependency>
                 <!-- See the profile after-the-product. -->
@@ -146,7 +146,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- With its class caches a node or a tool starts in a fraction of the time, and the tests start hundreds. -->
+      <!-- Creates the AOT caches. They make nodes and tools start much faster, and the tests start hundreds. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -163,7 +163,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- For tests that are named by -Dtest=, one after the other. -->
+      <!-- Runs the tests selected with -Dtest=, sequentially. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -179,12 +179,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Clients in a short test cost more to compile than to run. -->
+          <!-- In a short test, optimizing the client code costs more than it saves. -->
           <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1</argLine>
           <environmentVariables>
-            <!-- The container that would clean up after a killed test JVM comes from a registry. -->
+            <!-- Ryuk, which cleans up after a killed test JVM, would have to be pulled from a registry. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <!-- Containers use the host's network; an engine without a bridge cannot be asked for another address. -->
+            <!-- Containers use the host network. An engine without a bridge network cannot report another address. -->
             <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
           <systemPropertyVariables>
@@ -192,7 +192,7 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- Most tests wait more than they work. -->
+          <!-- Most tests spend more time waiting than computing. -->
           <execution>
             <id>integration-tests</id>
             <configuration>
@@ -201,7 +201,7 @@
               <runOrder>alphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
               <systemPropertyVariables>
-                <!-- These nodes live for seconds, too short for the optimizing compiler to pay. The others keep it. -->
+                <!-- These nodes run for seconds, too briefly for the optimizing compiler to pay off. Other nodes keep it. -->
                 <odradek.compat.node.options>-XX:TieredStopAtLevel=1</odradek.compat.node.options>
               </systemPropertyVariables>
             </configuration>
@@ -219,8 +219,8 @@
   </build>
 
   <profiles>
-    <!-- Makes a parallel build finish the product before it starts these tests. Nothing of it reaches the class path. With
-         -Dtest= this module runs on its own, against what was built before. -->
+    <!-- Makes a parallel build finish the distribution before these tests start. It adds nothing to the class path. With
+         -Dtest=, this module runs on its own against the previous build. -->
     <profile>
       <id>after-the-product</id>
       <activation><property><name>!test</name></property></activation>

@@ -19,7 +19,7 @@
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-sim</artifactId><scope>test</scope></dependency>
-    <!-- The oracle of what is written to __consumer_offsets. -->
+    <!-- The test oracle for the records in __consumer_offsets. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version>
       <scope>test</scope>
@@ -32,7 +32,7 @@
       <groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- A class of the oracle takes a logger. -->
+    <!-- One of the oracle's classes requires a logger. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

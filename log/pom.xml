@@ -9,7 +9,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-log</artifactId>
-  <name>Odradek log: one partition's log on disk</name>
+  <name>Odradek log: partition logs on disk</name>
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId></dependency>
@@ -18,7 +18,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-sim</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <!-- The oracle: Apache Kafka's own log and its dump tool. -->
+    <!-- The test oracle: Apache Kafka's log implementation and its dump tool. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>

@@ -10,10 +10,10 @@
   </parent>
   <artifactId>odradek-package</artifactId>
   <packaging>pom</packaging>
-  <name>Odradek package: what is installed</name>
+  <name>Odradek package: distribution archive, Debian package and container image</name>
 
   <dependencies>
-    <!-- Built first: their folders are packed. -->
+    <!-- These modules must be built first, because their output is packaged. -->
     <dependency>
       <groupId>dev.odradek</groupId><artifactId>odradek-broker</artifactId><version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -26,7 +26,7 @@
 
   <build>
     <plugins>
-      <!-- Lays out both trees, and has the JVM prepare fast starts in them. -->
+      <!-- Creates the directory trees of both packages, and their AOT caches. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -63,7 +63,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Needs none of Debian's programs. -->
+      <!-- jdeb requires no Debian tools. -->
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
@@ -100,7 +100,7 @@
   </build>
 
   <profiles>
-    <!-- The container image, which needs Debian's apt. -->
+    <!-- Builds the container image. Requires Debian's apt. -->
     <profile>
       <id>image</id>
       <build>

@@ -9,20 +9,20 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-testing</artifactId>
-  <name>Odradek testing: a broker inside a test</name>
+  <name>Odradek testing: embedded broker for tests</name>
 
   <properties>
-    <!-- Old enough to say on an old Java what is wrong with it. -->
+    <!-- Targets an older release, so that it can report a clear error on an unsupported Java version. -->
     <maven.compiler.release>17</maven.compiler.release>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djava.util.logging.config.file="${project.basedir}/../broker/src/test/resources/logging.properties"</test.jvm.args>
   </properties>
 
   <dependencies>
-    <!-- Whoever tests has JUnit, of whatever version, or does without. -->
+    <!-- Users bring their own version of JUnit, or do not use it. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-commons</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Within the jar, with all that they need: BrokerClasses. -->
+    <!-- Embedded in the jar with all their dependencies. See BrokerClasses. -->
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-base</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-raft</artifactId><scope>provided</scope></dependency>
@@ -44,11 +44,11 @@
             <phase>prepare-package</phase>
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
-              <!-- All but what tests have of their own. -->
+              <!-- Excludes the libraries that the user's tests provide. -->
               <excludeGroupIds>org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian,org.assertj,net.bytebuddy,org.apache.kafka,org.slf4j,org.jspecify,com.google.errorprone,net.sourceforge.argparse4j</excludeGroupIds>
               <excludes>META-INF/maven/**,META-INF/versions/**,module-info.class</excludes>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <!-- By another name they are nobody else's classes. -->
+              <!-- Renamed so that other class loaders do not find these classes. -->
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   <pattern>\.class$</pattern><replacement>.classdata</replacement>
@@ -58,7 +58,7 @@
               <markersDirectory>${project.build.directory}/unpacked</markersDirectory>
             </configuration>
           </execution>
-          <!-- What the broker has linked with Kafka's interfaces, for classes of the user's: loaded from the jar itself. -->
+          <!-- The broker's adapters to Kafka's plug-in interfaces. They are loaded from the jar itself. -->
           <execution>
             <id>adapters</id>
             <phase>prepare-package</phase>
@@ -74,7 +74,7 @@
             <id>check-dependencies</id>
             <configuration>
               <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- The broker's modules, and what those adapters use. -->
+                <!-- The broker's modules, and the dependencies of the adapters. -->
                 <dependency>dev.odradek:*</dependency>
               </ignoredUsedUndeclaredDependencies>
             </configuration>

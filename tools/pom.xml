@@ -9,7 +9,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-tools</artifactId>
-  <name>Odradek tools: Apache Kafka's own, as its jars have them</name>
+  <name>Odradek tools: Apache Kafka's command-line tools, unmodified</name>
 
   <dependencies>
     <!-- The tools and clients. -->
@@ -33,7 +33,7 @@
     <!-- Reads the log4j.properties of older installations. -->
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-1.2-api</artifactId><version>${log4j.version}</version><scope>runtime</scope></dependency>
 
-    <!-- What Connect and Trogdor need beside them: "provided" keeps it apart. -->
+    <!-- Additional dependencies of Connect and Trogdor. The "provided" scope keeps them separate. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-basic-auth-extension</artifactId><version>${kafka.extras.version}</version><scope>provided</scope></dependency>
@@ -75,7 +75,7 @@
               <outputDirectory>${project.build.directory}/connect</outputDirectory>
             </configuration>
           </execution>
-          <!-- As with Kafka, a worker has the connectors for files only where its plugin.path names them. -->
+          <!-- As in Kafka, a worker loads the file connectors only if its plugin.path includes them. -->
           <execution>
             <id>plugins</id>
             <phase>prepare-package</phase>
@@ -85,7 +85,7 @@
               <outputDirectory>${project.build.directory}/plugins</outputDirectory>
             </configuration>
           </execution>
-          <!-- Its file says that all jars are there. -->
+          <!-- The output file marks that all jars have been copied. -->
           <execution>
             <id>list</id>
             <phase>package</phase>

@@ -9,7 +9,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-wire</artifactId>
-  <name>Odradek wire: the protocol</name>
+  <name>Odradek wire: the Kafka protocol</name>
 
   <properties>
     <kafka.schemas>${project.build.directory}/kafka-schemas</kafka.schemas>
@@ -41,7 +41,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><scope>test</scope>
     </dependency>
-    <!-- In test scope because exec finds it there without any other class path being touched. -->
+    <!-- Test scope lets the exec plugin find the generator without affecting other class paths. -->
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-wire-generator</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -54,11 +54,11 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- Of netty-buffer; tests alone name it. -->
+              <!-- A transitive dependency of netty-buffer that only tests reference. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>io.netty:netty-common</dependency>
               </ignoredUsedUndeclaredDependencies>
-              <!-- Of netty-buffer; tests alone name it. -->
+              <!-- A transitive dependency of netty-buffer that only tests reference. -->
               <ignoredNonTestScopedDependencies combine.children="append">
                 <dependency>io.netty:netty-common</dependency>
               </ignoredNonTestScopedDependencies>
@@ -117,7 +117,7 @@
             <phase>generate-sources</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <!-- The JDK of the toolchain, as Maven itself may run on an older one. -->
+              <!-- Uses the toolchain's JDK, because Maven itself may run on an older one. -->
               <executable>java</executable>
               <classpathScope>test</classpathScope>
               <arguments>

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- Fetches Apache Kafka's broker with the libraries that its own release brings: no parent, since ours would put its own
-       versions in their place. bin/odradek-benchmark.sh copies them; kafka.version comes from the parent pom of the house. -->
+  <!-- Downloads Apache Kafka's broker with the library versions of its own release. There is no parent POM, because it would
+       override those versions. bin/odradek-benchmark.sh copies the jars, and passes kafka.version from the root POM. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.odradek</groupId>
   <artifactId>odradek-benchmarks-kafka</artifactId>

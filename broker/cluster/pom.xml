@@ -9,7 +9,7 @@
     <relativePath>../parent/pom.xml</relativePath>
   </parent>
   <artifactId>odradek-broker-cluster</artifactId>
-  <name>Odradek broker/cluster: cluster metadata, membership and the way to the controller</name>
+  <name>Odradek broker/cluster: cluster metadata, membership and forwarding to the controller</name>
 
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-config</artifactId></dependency>

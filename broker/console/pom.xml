@@ -12,7 +12,7 @@
   <name>Odradek broker/console: the web console and its HTTP API</name>
 
   <properties>
-    <!-- Later ones in Maven Central take an object of a JSON answer for an element (CVE-2026-22028). -->
+    <!-- Later versions in Maven Central can treat an object in a JSON response as an element (CVE-2026-22028). -->
     <preact.version>10.26.4</preact.version>
   </properties>
 
@@ -37,7 +37,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- What the console's pages use in browsers; never on the class path. -->
+          <!-- Browser libraries for the console's pages. They are never on the class path. -->
           <execution>
             <id>web-libraries</id>
             <phase>process-resources</phase>

@@ -33,7 +33,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
-    <!-- Each brings those of all machines with it, unless they are excluded. -->
+    <!-- Each of these depends on the native libraries of all platforms, unless they are excluded. -->
     <dependency>
       <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-x86_64</classifier><scope>runtime</scope>
@@ -70,7 +70,7 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- Found by name at run time: the native transport and BoringSSL. -->
+              <!-- Loaded by name at run time: the native transport and BoringSSL. -->
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>io.netty:netty-transport-native-epoll</dependency>
                 <dependency>io.netty:netty-tcnative-boringssl-static</dependency>

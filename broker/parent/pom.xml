@@ -13,7 +13,7 @@
   <name>Odradek broker/parent: the build settings of the broker's modules</name>
 
   <properties>
-    <!-- The folder broker/. -->
+    <!-- The broker/ directory. -->
     <broker.folder>${project.basedir}/..</broker.folder>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -Djava.util.logging.config.file="${broker.folder}/src/test/resources/logging.properties"</test.jvm.args>
   </properties>
@@ -33,7 +33,7 @@
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-plugin</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Test fixtures that modules above use. -->
+      <!-- Test fixtures for dependent modules. -->
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-net</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
@@ -74,8 +74,8 @@
           <execution>
             <id>check-dependencies</id>
             <configuration>
-              <!-- A module names only the modules directly below it. It may also use those further down, and their basic
-                   libraries. ArchitectureTest checks the directions. -->
+              <!-- A module declares only the modules directly below it. It may also use their transitive modules and basic
+                   libraries. ArchitectureTest checks the dependency directions. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>dev.odradek:*</dependency>
                 <dependency>io.netty:netty-buffer</dependency>
@@ -87,7 +87,7 @@
                 <dependency>io.netty:*</dependency>
                 <dependency>org.pcollections:pcollections</dependency>
               </ignoredNonTestScopedDependencies>
-              <!-- The tests of each module get these, whether or not they name their classes. -->
+              <!-- Test dependencies of every module, whether or not its tests reference them. -->
               <ignoredUnusedDeclaredDependencies combine.children="append">
                 <dependency>dev.odradek:odradek-broker-rpc:test-jar</dependency>
                 <dependency>dev.odradek:odradek-sim</dependency>

@@ -14,14 +14,15 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-security</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-monitoring</artifactId></dependency>
-    <!-- The interfaces of users' classes. They are not shipped with the broker, but with Kafka's tools. -->
+    <!-- The plug-in interfaces. They are shipped with Kafka's tools, not with the broker. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
-    <!-- What Kafka's reporters of metrics get: its broker counts with the first, and names an interface of theirs in the second. -->
+    <!-- For Kafka metrics reporters: Kafka's broker keeps its metrics in the first library, and the second defines a reporter
+         interface. -->
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>2.2.0</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version><scope>provided</scope></dependency>
-    <!-- Reads logging configurations of users; shipped with Kafka's tools too. -->
+    <!-- Reads custom logging configurations. Also shipped with Kafka's tools. -->
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId><version>${log4j.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version><scope>provided</scope></dependency>
 

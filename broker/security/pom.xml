@@ -19,7 +19,7 @@
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-config</artifactId></dependency>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId></dependency>
-    <!-- Optional, so that the modules above cannot use it; `broker` ships it. -->
+    <!-- Optional, so that dependent modules cannot use it. `broker` ships it. -->
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><optional>true</optional></dependency>
 
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-broker-rpc</artifactId><type>test-jar</type></dependency>

@@ -9,13 +9,13 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-compat-tests-flink</artifactId>
-  <name>Odradek compat-tests: a job of Apache Flink</name>
+  <name>Odradek compat-tests: Apache Flink job</name>
 
   <properties>
     <flink.version>2.2.1</flink.version>
   </properties>
 
-  <!-- A process of its own has these jars: no other test may see them. -->
+  <!-- These jars run in a separate process. They must not be on the class path of other tests. -->
   <dependencies>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-core</artifactId><version>${flink.version}</version></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-runtime</artifactId><version>${flink.version}</version></dependency>
@@ -23,7 +23,7 @@
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-streaming-java</artifactId><version>${flink.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-connector-base</artifactId><version>${flink.version}</version></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-connector-kafka</artifactId><version>5.0.0-2.2</version></dependency>
-    <!-- The release that the connector was made for: it changes the producer's private fields. -->
+    <!-- The version that the connector was built for, because it modifies the producer's private fields. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.2.0</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>runtime</scope></dependency>
   </dependencies>

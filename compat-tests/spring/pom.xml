@@ -9,11 +9,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-compat-tests-spring</artifactId>
-  <name>Odradek compat-tests: an application with Spring Kafka</name>
+  <name>Odradek compat-tests: Spring Kafka application</name>
 
   <properties>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- Those of Spring Boot: an application has other versions than the broker. -->
+    <!-- Spring Boot's versions: an application's library versions differ from the broker's. -->
     <kafka.version>4.4.0</kafka.version>
   </properties>
 
@@ -27,15 +27,15 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Of ours only what is published for tests. -->
+  <!-- The only Odradek dependency is the published testing library. -->
   <dependencies>
     <dependency><groupId>dev.odradek</groupId><artifactId>odradek-testing</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-kafka</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
-    <!-- For the benchmark: Kafka within a test, as Spring's users have it today. -->
+    <!-- For the benchmark: Spring's embedded Kafka broker, as the baseline. -->
     <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
-    <!-- Of a release that the broker could not work with. -->
+    <!-- A version that is incompatible with the broker. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.115.Final</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>odradek-wire-generator</artifactId>
-  <name>Odradek wire generator: Kafka's message definitions to Java</name>
+  <name>Odradek wire generator: Java code from Kafka's message definitions</name>
 
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
