@@ -1,17 +1,19 @@
-# Sourced by the scripts in bin/ that measure; they have set base_dir, jdk and target.
+# Sourced by the benchmark scripts, which set base_dir, jdk and target first.
 #
-#   quietly <what> <log> <arguments of mvn>   runs Maven with its log in target/<log>.log; one line, and the end, when it fails
-#   build_benchmarks                          builds them, and the broker, unless that was done since a source changed: what
-#                                             is measured is what the sources say now
-#   fetch_kafka                               sets version to Apache Kafka's, and brings its broker to kafka-<version> in target
+#   run_maven <description> <log> <mvn arguments>   runs Maven with its output in target/<log>.log; on failure, prints one
+#                                                   line and exits
+#   build_benchmarks                                builds the benchmarks and the broker if a source file has changed, so
+#                                                   that the current sources are measured
+#   fetch_kafka                                     sets `version` to the Apache Kafka version, and downloads its broker to
+#                                                   target/kafka-<version>
 
-quietly() {
+run_maven() {
   local what=$1 log=$target/$2.log error
   shift 2
   echo "$what"
   (cd "$base_dir" && JAVA_HOME=$jdk mvn -B -ntp "$@") >"$log" 2>&1 || {
     error=$(grep -m1 '^\[ERROR\]' "$log" || tail -1 "$log")
-    echo "$what failed: ${error:0:200}; the whole log is in $log"
+    echo "$what failed: ${error:0:200}; see $log"
     exit 1
   }
 }
@@ -21,7 +23,7 @@ build_benchmarks() {
   mkdir -p "$target"
   if ! [ -e "$stamp" ] || [ -n "$(odradek_newer_source "$stamp")" ]; then
     touch "$stamp.part"
-    quietly "building the benchmarks" build -Dmaven.test.skip=true '-P!after-the-product' -pl benchmarks -am package
+    run_maven "Building the benchmarks" build -Dmaven.test.skip=true '-P!after-the-product' -pl benchmarks -am package
     mv "$stamp.part" "$stamp"
   fi
 }
@@ -30,12 +32,12 @@ fetch_kafka() {
   version=$(sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$base_dir/pom.xml")
   [ -d "$target/kafka-$version" ] && return
   mkdir -p "$target"
-  quietly "fetching Apache Kafka $version" fetch -f benchmarks/kafka/pom.xml -Dkafka.version="$version" \
+  run_maven "Downloading Apache Kafka $version" fetch -f benchmarks/kafka/pom.xml -Dkafka.version="$version" \
     org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy-dependencies -DoutputDirectory="$target/kafka-$version.part"
   mv "$target/kafka-$version.part" "$target/kafka-$version"
 }
 
-# Prints one of the sources that changed since a file did.
+# Prints a source file that is newer than file $1, if there is one.
 odradek_newer_source() {
   find "$base_dir" \( -name target -o -name .git \) -prune -o \
     \( -path '*/src/*' -o -name pom.xml \) -newer "$1" -print -quit

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# image.sh [rounds]: measures starts of the container image beside Apache Kafka's files on the same packages and the same Java,
-# which start as they do in apache/kafka: one JVM writes the settings and formats, the next serves, each with its archive of
-# classes. It needs a docker engine and what `mvn -Pimage package` has made. Prints medians.
+# image.sh [rounds]: compares the startup of the container image with that of Apache Kafka on the same Debian packages and
+# Java runtime, and prints the medians. Kafka starts as in the apache/kafka image: one JVM writes the configuration and
+# formats, and a second runs the broker, each with its CDS archive. Requires a Docker engine and the output of `mvn -Pimage
+# package`.
 set -euo pipefail
 base_dir=$(cd "$(dirname "$0")/.." && pwd)
 target=$base_dir/benchmarks/target
@@ -42,14 +43,15 @@ DOCKER_BUILDKIT=0 docker build -q --network=none -t "$kafka" "$work" >/dev/null 
 line="Transitioning from RECOVERY to RUNNING"
 await() { grep -q -m 1 "$line" < <(timeout 60 docker logs -f "$1" 2>&1); }
 
-# The archives of classes are written when a JVM ends. What it formats is in /tmp, and is not kept.
+# A JVM writes its CDS archive on exit. The formatted log directory is in /tmp, and is not kept.
 training=$(docker run -d --tmpfs /tmp:exec "$kafka" /kafka/start train)
 await "$training"
 docker stop -t 60 "$training" >/dev/null
 docker commit -c 'CMD ["/kafka/start"]' "$training" "$kafka" >/dev/null
 docker rm "$training" >/dev/null
 
-# Sets ms to the time from the order to the line that Testcontainers waits for, and kib to what the node has in memory then.
+# Sets `ms` to the time from `docker run` to the log line that Testcontainers waits for, and `kib` to the node's resident
+# memory 5 seconds later.
 start() {
   local begin container
   begin=$(date +%s%N)

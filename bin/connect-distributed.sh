@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a worker of Connect in a group of workers.
+# Runs a Kafka Connect worker in distributed mode.
 
 if [ $# -lt 1 ]; then
   echo "USAGE: $0 [-daemon] connect-distributed.properties"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Copies topics from cluster to cluster.
+# Runs MirrorMaker 2, which replicates topics between clusters.
 
 if [ $# -lt 1 ]; then
   echo "USAGE: $0 [-daemon] mm2.properties"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lists the plugins of Connect and brings their manifests up to date.
+# Lists Kafka Connect plug-ins and updates their manifests.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a worker of Connect by itself, with the connectors of files.
+# Runs a Kafka Connect worker in standalone mode, with the connectors configured in the given files.
 
 if [ $# -lt 1 ]; then
   echo "USAGE: $0 [-daemon] connect-standalone.properties [connector1.properties connector2.json ...]"

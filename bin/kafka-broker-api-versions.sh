@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lists the requests that each broker serves, with their versions.
+# Lists the APIs and versions that each broker supports.
 
 script=$0
 while [ -L "$script" ]; do

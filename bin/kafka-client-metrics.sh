@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Describes and changes which metrics clients send to the brokers.
+# Describes and alters client metrics subscriptions.
 
 script=$0
 while [ -L "$script" ]; do

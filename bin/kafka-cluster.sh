@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Says the id and the endpoints of a cluster, and unregisters brokers.
+# Prints the ID and the endpoints of a cluster, and unregisters brokers.
 
 script=$0
 while [ -L "$script" ]; do

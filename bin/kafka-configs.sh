@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Describes and changes the settings of topics, brokers, clients, users and groups.
+# Describes and alters the configs of topics, brokers, clients, users and groups.
 
 script=$0
 while [ -L "$script" ]; do

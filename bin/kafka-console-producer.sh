@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Sends each line of its input to a topic.
+# Produces each line of standard input to a topic.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how fast a consumer reads a topic.
+# Measures consumer throughput.
 
 script=$0
 while [ -L "$script" ]; do

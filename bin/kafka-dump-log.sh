@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints what is in the files of a log.
+# Prints the contents of log segments and index files.
 
 script=$0
 while [ -L "$script" ]; do

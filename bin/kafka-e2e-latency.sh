@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the time from sending a record to reading it.
+# Measures the end-to-end latency from producer to consumer.
 
 script=$0
 while [ -L "$script" ]; do

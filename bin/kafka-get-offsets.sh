@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints offsets of partitions: first, last, or by time.
+# Prints partition offsets: earliest, latest, or by timestamp.
 
 script=$0
 while [ -L "$script" ]; do

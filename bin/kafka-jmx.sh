@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints metrics of a process that serves JMX.
+# Prints the JMX metrics of a process.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Elects leaders of partitions.
+# Triggers partition leader elections.
 
 script=$0
 while [ -L "$script" ]; do

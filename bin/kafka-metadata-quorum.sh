@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Describes the quorum of controllers, adds controllers and removes them.
+# Describes the metadata quorum, and adds and removes controllers.
 
 script=$0
 while [ -L "$script" ]; do

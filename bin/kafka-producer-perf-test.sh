@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how fast a producer writes to a topic.
+# Measures producer throughput and latency.
 
 script=$0
 while [ -L "$script" ]; do

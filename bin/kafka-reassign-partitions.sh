@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Moves replicas to other brokers and log directories.
+# Reassigns partitions to other brokers, and moves replicas between log directories.
 
 script=$0
 while [ -L "$script" ]; do

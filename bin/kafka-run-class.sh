@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # shellcheck disable=SC2154 # the sourced scripts set variables
-# Runs a Java class: those of Odradek with the broker's jars, any other with the jars of Apache Kafka's own tools. The other
-# scripts call it, and it knows the environment variables of Kafka's script of this name:
+# Runs a Java class. Odradek's classes run with the broker's jars, all others with the jars of Apache Kafka's tools. The other
+# scripts call this one. It supports the same environment variables as Kafka's kafka-run-class.sh:
 # JAVA_HOME KAFKA_HEAP_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_JMX_OPTS JMX_PORT KAFKA_LOG4J_OPTS KAFKA_OPTS
 # KAFKA_DEBUG (JAVA_DEBUG_PORT JAVA_DEBUG_OPTS DEBUG_SUSPEND_FLAG) LOG_DIR CLASSPATH
 
@@ -10,7 +10,7 @@ if [ $# -lt 1 ]; then
   exit 1
 fi
 
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -41,8 +41,8 @@ odradek_split_command "$@"
 case $main_class in
   kafka.Kafka | dev.odradek.broker.*) program=node ;;
   org.apache.kafka.connect.*) program=worker ;;
-  # The ports, agents and logs in the environment are those of a node.
-  *) program=tool; odradek_leave_node_alone ;;
+  # The ports, agents and log files in the environment are meant for a node, not for a tool.
+  *) program=tool; odradek_unset_node_options ;;
 esac
 
 if [ -n "${JMX_PORT:-}" ]; then
@@ -57,13 +57,13 @@ if [ -n "${KAFKA_DEBUG:-}" ]; then
   KAFKA_OPTS="$debug ${KAFKA_OPTS:-}"
 fi
 
-# The variables hold several options each, so they are split at spaces on purpose.
+# Each variable holds several options, so word splitting is intended.
 # shellcheck disable=SC2086
 odradek_user_options ${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_GC_LOG_OPTS:-} ${KAFKA_JMX_OPTS:-} \
   ${KAFKA_LOG4J_OPTS:-} ${KAFKA_OPTS:-} "${@:1:leading_options}"
 shift "$leading_options"
 
-# Each sets class_path, and the default options: heap, performance and the array jvm.
+# Both scripts set class_path and the default options: heap, performance and the array jvm.
 if [ $program = node ]; then . "$base_dir/bin/odradek-node.sh"; else . "$base_dir/bin/odradek-tool.sh"; fi
 # The user's jars come last: plug-ins and agents in libs/ of a package, then CLASSPATH. A Connect worker loads the file
 # connectors from its plugin.path.
@@ -74,14 +74,14 @@ class_path+=${CLASSPATH:+:$CLASSPATH}
 LOG_DIR=${LOG_DIR:-$base_dir/logs}
 
 if [ -n "${log_gc:-}" ]; then
-  # Quoted for the JVM, to which a colon would end the name.
+  # The file name is quoted because the JVM treats a colon as its end.
   jvm+=("-Xlog:gc*:file=\"$LOG_DIR/$name-gc.log\":time,tags:filecount=10,filesize=100M")
 fi
 out=/dev/null
 [ "$daemon" = true ] && out=$LOG_DIR/$name.out
 if [ "$daemon" = true ] || [ -n "${log_gc:-}" ]; then
   if ! { mkdir -p "$LOG_DIR" && : >>"$out"; } 2>/dev/null; then
-    echo "The log can not be written to $LOG_DIR: set LOG_DIR to a folder in which $name may write"
+    echo "Cannot write logs to $LOG_DIR: set LOG_DIR to a directory that $name can write to"
     exit 1
   fi
 fi

@@ -2,12 +2,12 @@
 # Starts a node.
 #
 #   kafka-server-start.sh [-daemon] [--override property=value]*
-#       one node to try things out: builds Odradek where that is missing, formats data/ where that is empty, serves
-#       127.0.0.1:9092; where nothing can be written beside bin/, data lies in ~/.local/share/odradek
+#       Quick start of a single node on 127.0.0.1:9092. Builds Odradek if needed, and formats data/ if it is empty. If the
+#       installation directory is not writable, the data is stored in ~/.local/share/odradek.
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]*
-#       the node of a properties file, whose directories kafka-storage.sh has formatted
+#       Starts a node from a properties file. Format its log directories with kafka-storage.sh first.
 
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -26,15 +26,15 @@ case ${1:-} in
 esac
 case ${1:-} in
   "" | --override | --override=*)
-    odradek_folder "$base_dir" data
+    odradek_writable_folder "$base_dir" data
     export LOG_DIR=${LOG_DIR:-${folder%/data}/logs}
     set -- --quick-start "$folder" "$@"
     ;;
 esac
 
-# What only prints something leaves a running node its ports and logs.
+# --version and --help must not use the ports and log files of a running node.
 for argument in "$@"; do
-  case $argument in --version | --help) odradek_leave_node_alone; EXTRA_ARGS=; break ;; esac
+  case $argument in --version | --help) odradek_unset_node_options; EXTRA_ARGS=; break ;; esac
 done
 
 # shellcheck disable=SC2086

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Stops the nodes of this machine, or those that --process-role or --node-id pick by their properties file.
-# SIGNAL is what they are sent, TERM unless the environment says otherwise.
+# Stops all nodes on this machine, or only those whose properties file matches --process-role or --node-id. The environment
+# variable SIGNAL selects the signal (default: TERM).
 
-# The folder of this script, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Resolve symbolic links to this script. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -27,24 +27,24 @@ while [ $# -gt 0 ]; do
   shift
 done
 
-# The value of a property in a file, the last one where it is given more than once. The file may be in UTF-16, as PowerShell
-# writes it, or have a byte-order mark: what is left without the bytes of those is the same ASCII in each.
+# Prints the last value of property $2 in file $1. The file may have a byte-order mark or be UTF-16, as PowerShell writes it.
+# Deleting the mark and the NUL bytes leaves the same ASCII text in all cases.
 property() {
   LC_ALL=C tr -d '\000\357\273\277\376\377' <"$1" |
     LC_ALL=C sed -n "s/^[[:space:]]*${2//./\\.}[[:space:]]*[=:[:space:]][[:space:]]*\(.*[^[:space:]]\)[[:space:]]*$/\1/p" | tail -n 1
 }
 
 found=false
-fits=false
-refused=false
+matched=false
+failed=false
 while read -r pid command; do
   found=true
   if [ -n "$role$node" ]; then
     file=${command##* kafka.Kafka }
     file=${file%% --override*}
-    # A node to try things out has none.
+    # A quick-start node has no properties file.
     [ "$file" = --quick-start ] && continue
-    # The path is as it was given at the start: relative ones are seen from where that process is.
+    # A relative path is resolved against the working directory of the node's process.
     if [[ $file != /* ]] && [ -r "/proc/$pid/cwd/$file" ]; then file=/proc/$pid/cwd/$file; fi
     if [ ! -r "$file" ]; then
       echo "Can not find the configuration file in the current directory. Please make sure the kafka stop process and the start process are called in the same directory."
@@ -52,16 +52,16 @@ while read -r pid command; do
     fi
     if [ -n "$node" ]; then
       id=$(property "$file" node.id)
-      # Its older name.
+      # broker.id is the older name of node.id.
       [ "${id:-$(property "$file" broker.id)}" = "$node" ] || continue
     elif [ "$(property "$file" process.roles)" != "$role" ]; then
       continue
     fi
   fi
-  fits=true
+  matched=true
   if ! reason=$(kill -s "$signal" "$pid" 2>&1); then
-    echo "The node with process id $pid can not be stopped: ${reason##*- }"
-    refused=true
+    echo "Failed to stop the node with process ID $pid: ${reason##*- }"
+    failed=true
   fi
 done < <(odradek_processes | grep 'java.* kafka\.Kafka ')
 
@@ -69,5 +69,5 @@ if [ "$found" = false ]; then
   echo "No kafka server to stop"
   exit 1
 fi
-[ "$fits" = true ] || echo "No kafka server fits"
-[ "$refused" = false ]
+[ "$matched" = true ] || echo "No kafka server matches the given process role or node ID"
+[ "$failed" = false ]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how fast members of a share group read a topic.
+# Measures share consumer throughput.
 
 script=$0
 while [ -L "$script" ]; do

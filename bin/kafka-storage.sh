@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Formats the directories of a node, and says what is in them: format, info, version-mapping, feature-dependencies,
-# random-uuid. Each says with --help what it takes.
+# Formats and inspects the log directories of a node. Commands: format, info, version-mapping, feature-dependencies,
+# random-uuid. Run a command with --help for its options.
 
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -14,7 +14,7 @@ done
 . "${script%/*}/odradek-common.sh"
 base_dir=$(odradek_home "$script")
 
-# The node may be running: its ports are taken, and its log is no place for another process.
-odradek_leave_node_alone
+# The node may be running, so this process must not use its ports or log files.
+odradek_unset_node_options
 
 exec "$base_dir/bin/kafka-run-class.sh" dev.odradek.broker.storage.StorageTool "$@"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates, lists, describes, changes and deletes topics.
+# Creates, lists, describes, alters and deletes topics.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lists and describes transactions, and aborts those that hang.
+# Lists and describes transactions, and aborts hanging transactions.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Reads a topic and prints each step as JSON.
+# Consumes a topic and prints each event as JSON.
 
 script=$0
 while [ -L "$script" ]; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes numbered records and prints each acknowledgement as JSON.
+# Produces numbered records and prints each acknowledgment as JSON.
 
 script=$0
 while [ -L "$script" ]; do

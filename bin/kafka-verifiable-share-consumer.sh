@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Reads a topic as a member of a share group and prints each step as JSON.
+# Consumes a topic as a member of a share group and prints each event as JSON.
 
 script=$0
 while [ -L "$script" ]; do

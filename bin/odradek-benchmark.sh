@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures Odradek side by side with Apache Kafka, which it fetches from Maven Central. Ends with a table, and with
-# that table in benchmarks/target/report.md and all samples in results.json.
+# Benchmarks Odradek against Apache Kafka, which is downloaded from Maven Central. Prints a table of results, and writes it to
+# benchmarks/target/report.md and all samples to results.json.
 #
 #   odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...] [--baseline DIR] [--short-warm-up]
 
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -24,11 +24,11 @@ target=$base_dir/benchmarks/target
 exporter_version=1.0.1
 
 build_benchmarks
-odradek_prepare "$base_dir" "$jdk"
+odradek_create_caches "$base_dir" "$jdk"
 fetch_kafka
 
 exporter=$target/exporter/jmx_prometheus_javaagent-$exporter_version.jar
-[ -e "$exporter" ] || quietly "fetching the JMX exporter $exporter_version" fetch-exporter -f benchmarks/kafka/pom.xml \
+[ -e "$exporter" ] || run_maven "Downloading the JMX exporter $exporter_version" fetch-exporter -f benchmarks/kafka/pom.xml \
   org.apache.maven.plugins:maven-dependency-plugin:3.10.0:copy \
   -Dartifact=io.prometheus.jmx:jmx_prometheus_javaagent:"$exporter_version" -DoutputDirectory="${exporter%/*}" -Dkafka.version="$version"
 
@@ -37,7 +37,7 @@ kafka=$(printf '%s:' "$target/kafka-$version"/*.jar)
 revision=$(git -C "$base_dir" rev-parse --short HEAD 2>/dev/null || echo unknown)
 [ -z "$(git -C "$base_dir" status --porcelain 2>/dev/null)" ] || revision+=+
 
-# The client keeps its heap, so that hardly a collection falls into a measurement.
+# The client has a fixed heap size, so that garbage collections rarely affect a measurement.
 exec "$jdk/bin/java" -Xms1g -Xmx1g -XX:MaxDirectMemorySize=2g -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \
   --sun-misc-unsafe-memory-access=allow -Djava.util.logging.config.file="$base_dir/benchmarks/logging.properties" \
   -Dodradek.home="$base_dir" -Dodradek.work="$target/work" -Dodradek.revision="$revision" \

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# shellcheck disable=SC2154 # odradek_libraries sets the folders
-# Builds what is missing, and prepares fast starts. Sourced by the other scripts; by itself it does just that, as one should
-# after Java was replaced where those who start Odradek can not write to its folder.
+# shellcheck disable=SC2154 # odradek_libraries sets the directories
+# Builds Odradek if needed, and creates the AOT caches that speed up startup. The other scripts source this file. Run it
+# directly after a Java upgrade if the user who starts Odradek cannot write to the installation directory.
 #
-#   odradek_build <home> <jdk>   builds the broker unless its jar is there; one line of progress at a time, the whole log
-#                                in target/build.log; returns 1 after one line on stdout when it cannot
-#   odradek_fetch_tools <home> <jdk>   the same with the jars of Kafka's own tools, which Maven downloads
-#   odradek_use_cache <cache> <jdk>   adds a cache of classes to the options in `jvm` if it fits
-#   odradek_prepare <home> <jdk>   makes the caches of the broker and of the tools that are missing or do not fit, unless somebody
-#                                is at it, or nothing can be written there; says so in one line
+#   odradek_build <home> <jdk>           builds the broker unless its jar exists, and logs to target/build.log; on failure,
+#                                        prints one line to standard output and returns 1
+#   odradek_fetch_tools <home> <jdk>     does the same for the jars of Kafka's tools, which Maven downloads
+#   odradek_use_cache <cache> <jdk>      adds an AOT cache to the options in `jvm` if the cache is valid
+#   odradek_create_caches <home> <jdk>   creates missing or outdated AOT caches for the broker and the tools, unless another
+#                                        process holds the build lock or the directory is not writable
 
 odradek_is_built() {
   local jar
@@ -17,29 +17,29 @@ odradek_is_built() {
   return 1
 }
 
-# A cache holds for the jars and the Java that it was made with; the JVM would pass over another one in silence.
-odradek_cache_fits() {
-  local jar made='' now=''
+# A cache is valid only for the jars and the JDK that created it. The JVM would silently ignore an outdated cache.
+odradek_cache_is_valid() {
+  local jar cached_release='' current_release=''
   [ -e "$1" ] || return 1
   for jar in "${1%/*}"/odradek-*.jar "${1%/*}"/lib/*.jar; do
     [ "$jar" -nt "$1" ] && return 1
   done
-  { IFS= read -r -d '' made <"$1.java"; IFS= read -r -d '' now <"$2/release"; } 2>/dev/null
-  [ "$made" = "$now" ]
+  { IFS= read -r -d '' cached_release <"$1.java"; IFS= read -r -d '' current_release <"$2/release"; } 2>/dev/null
+  [ "$cached_release" = "$current_release" ]
 }
 
 odradek_use_cache() {
-  # An empty one says that it could not be made.
-  if [ -s "$1" ] && odradek_cache_fits "$1" "$2"; then jvm+=("-XX:AOTCache=$1" '-Xlog:aot*=off' '-Xlog:cds*=off'); fi
+  # An empty file records that the cache could not be created.
+  if [ -s "$1" ] && odradek_cache_is_valid "$1" "$2"; then jvm+=("-XX:AOTCache=$1" '-Xlog:aot*=off' '-Xlog:cds*=off'); fi
 }
 
-# The list is written when all jars are there.
+# libraries.txt is written after all jars have been copied.
 odradek_has_tools() {
   odradek_libraries "$1"
   [ -e "$tools_folder/libraries.txt" ]
 }
 
-# Descriptor 8 is the lock that builds and preparations hold.
+# Opens the lock file for builds and cache creation as file descriptor 8.
 odradek_open_lock() {
   odradek_libraries "$1"
   { mkdir -p "$build_folder" && exec 8>"$build_folder/build.lock"; } 2>/dev/null
@@ -55,7 +55,7 @@ odradek_unselect_collector() {
   done
 }
 
-# Runs Maven with its log in a file; on a terminal, with the modules as they are built.
+# Runs Maven with its output in a log file. On a terminal, shows the module that is being built.
 odradek_maven() {
   local home=$1 jdk=$2 log=$3 pid line seen=''
   shift 3
@@ -65,7 +65,7 @@ odradek_maven() {
   trap 'kill "$pid" 2>/dev/null; exit 130' INT TERM
   while kill -0 "$pid" 2>/dev/null; do
     if [ -t 1 ]; then
-      line=$(sed -n 's/^\[INFO\] Building Odradek \([^:]*\):.*\[\([0-9]*\)\/\([0-9]*\)\]$/building \2 of \3: \1/p' "$log" | tail -n 1)
+      line=$(sed -n 's/^\[INFO\] Building Odradek \([^:]*\):.*\[\([0-9]*\)\/\([0-9]*\)\]$/Building \2 of \3: \1/p' "$log" | tail -n 1)
       if [ "$line" != "$seen" ]; then
         printf '\r\033[K%s' "$line"
         seen=$line
@@ -82,24 +82,24 @@ odradek_build() {
   local home=$1 jdk=$2 log=$1/target/build.log start=$SECONDS
   odradek_is_built "$home" && return 0
   command -v mvn >/dev/null || {
-    echo "Odradek is not built yet and mvn is not on PATH: install Maven 3.8 or later, then start again"
+    echo "Odradek is not built yet and mvn is not on PATH: install Maven 3.8 or later, then try again"
     return 1
   }
-  # A second start at the same time waits for the first one's build.
+  # A concurrent start waits for the build of the first one.
   if ! odradek_open_lock "$home"; then
-    echo "Odradek is not built yet and $home/target can not be written: run $home/bin/odradek-build.sh as the owner of $home"
+    echo "Odradek is not built yet and $home/target is not writable: run $home/bin/odradek-build.sh as the owner of $home"
     return 1
   fi
   if command -v flock >/dev/null; then flock 8; fi
   if ! odradek_is_built "$home"; then
-    [ -t 1 ] || echo "building Odradek for its first use, the log is in $log"
+    [ -t 1 ] || echo "Building Odradek for first use; see $log"
     if ! odradek_maven "$home" "$jdk" "$log" -pl broker -am package || ! odradek_is_built "$home"; then
       exec 8>&-
-      echo "building Odradek failed: $(grep -m1 '^\[ERROR\]' "$log" | cut -c1-200); the whole log is in $log"
+      echo "Failed to build Odradek: $(grep -m1 '^\[ERROR\]' "$log" | cut -c1-200); see $log"
       return 1
     fi
-    odradek_prepare "$home" "$jdk" locked
-    echo "built in $((SECONDS - start)) s"
+    odradek_create_caches "$home" "$jdk" locked
+    echo "Built in $((SECONDS - start)) s"
   fi
   exec 8>&-
 }
@@ -108,31 +108,31 @@ odradek_fetch_tools() {
   local home=$1 jdk=$2 log=$1/target/tools.log what="Apache Kafka's tools"
   odradek_has_tools "$home" && return 0
   command -v mvn >/dev/null || {
-    echo "$what are not here yet and mvn is not on PATH: install Maven 3.8 or later, then start again"
+    echo "$what are not downloaded yet and mvn is not on PATH: install Maven 3.8 or later, then try again"
     return 1
   }
   if ! { mkdir -p "$home/tools/target" && odradek_open_lock "$home"; } 2>/dev/null; then
-    echo "$what are not here yet and $home/tools/target can not be written: run $home/bin/kafka-topics.sh --version as the owner of $home"
+    echo "$what are not downloaded yet and $home/tools/target is not writable: run $home/bin/kafka-topics.sh --version as the owner of $home"
     return 1
   fi
   if command -v flock >/dev/null; then flock 8; fi
   if ! odradek_has_tools "$home"; then
-    echo "fetching $what for their first use, the log is in $log"
+    echo "Downloading $what for first use; see $log"
     if ! odradek_maven "$home" "$jdk" "$log" -pl tools package || ! odradek_has_tools "$home"; then
       exec 8>&-
-      echo "fetching $what failed: $(grep -m1 '^\[ERROR\]' "$log" | cut -c1-200); the whole log is in $log"
+      echo "Failed to download $what: $(grep -m1 '^\[ERROR\]' "$log" | cut -c1-200); see $log"
       return 1
     fi
-    odradek_is_built "$home" && odradek_prepare "$home" "$jdk" locked
+    odradek_is_built "$home" && odradek_create_caches "$home" "$jdk" locked
   fi
   exec 8>&-
 }
 
-odradek_prepare() {
+odradek_create_caches() {
   local home=$1 jdk=$2 node=false tool=false
   odradek_libraries "$home"
-  [ -w "$broker_folder" ] && ! odradek_cache_fits "$broker_folder/odradek.aot" "$jdk" && node=true
-  odradek_has_tools "$home" && [ -w "$tools_folder" ] && ! odradek_cache_fits "$tools_folder/tools.aot" "$jdk" && tool=true
+  [ -w "$broker_folder" ] && ! odradek_cache_is_valid "$broker_folder/odradek.aot" "$jdk" && node=true
+  odradek_has_tools "$home" && [ -w "$tools_folder" ] && ! odradek_cache_is_valid "$tools_folder/tools.aot" "$jdk" && tool=true
   [ $node$tool = falsefalse ] && return 0
   if [ "${3:-}" != locked ]; then
     odradek_open_lock "$home" || return 0
@@ -141,7 +141,7 @@ odradek_prepare() {
       return 0
     fi
   fi
-  if [ -t 1 ]; then printf 'preparing fast starts, once'; else echo "preparing fast starts, once"; fi
+  if [ -t 1 ]; then printf 'Creating AOT caches for faster startup'; else echo "Creating AOT caches for faster startup"; fi
   [ $node = true ] && odradek_train "$broker_folder/odradek.aot"
   [ $tool = true ] && odradek_train "$tools_folder/tools.aot" "$home/bin/kafka-run-class.sh" \
     "-XX:AOTCacheOutput=$tools_folder/tools.aot.new" dev.odradek.tools.TrainingRun
@@ -149,16 +149,16 @@ odradek_prepare() {
   [ "${3:-}" = locked ] || exec 8>&-
 }
 
-# Starts a node once, in a directory of its own, and has it serve the requests of stock clients, or a command that is given its
-# address. The JVM keeps what it loaded, linked and learned; later starts take half the time, and work without it too, so a
-# failure is no failure.
+# Creates an AOT cache in a training run: a node starts in a temporary directory and serves typical client requests, or those
+# of a given command, which receives the node's address. The JVM records the loaded classes and method profiles, which halves
+# later startup times. The cache is optional, so a failure is only logged.
 odradek_train() {
   local cache=$1 dir options=()
   shift
   [ $# -gt 0 ] || options=("-XX:AOTCacheOutput=$cache.new")
   dir=$(mktemp -d) || return 0
   rm -f "$cache"
-  # Under the options that a node gets when its user sets none, since the cache holds for those. The run ends by itself.
+  # Train with the default JVM options, because the cache is valid for those. The run exits by itself.
   if (
     unset KAFKA_HEAP_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_JMX_OPTS JMX_PORT KAFKA_LOG4J_OPTS KAFKA_OPTS \
       CLASSPATH KAFKA_DEBUG JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
@@ -167,8 +167,8 @@ odradek_train() {
   ) >"$dir/log" 2>&1 8>&- && [ -s "$cache.new" ]; then
     mv "$cache.new" "$cache"
   else
-    { echo "no fast starts, for the training run failed:"; cat "$dir/log"; } >>"$build_folder/build.log"
-    # Empty: not tried again at every start.
+    { echo "Failed to create the AOT cache, so startup will be slower. Output of the training run:"; cat "$dir/log"; } >>"$build_folder/build.log"
+    # An empty cache file prevents a new attempt at every start.
     : >"$cache"
   fi
   cat "$jdk/release" >"$cache.java" 2>/dev/null
@@ -177,7 +177,7 @@ odradek_train() {
 }
 
 if [ "${BASH_SOURCE[0]}" = "$0" ]; then
-  # The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+  # Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
   unset CDPATH
   script=${BASH_SOURCE[0]}
   while [ -L "$script" ]; do
@@ -190,5 +190,5 @@ if [ "${BASH_SOURCE[0]}" = "$0" ]; then
   base_dir=$(odradek_home "$script")
   . "$base_dir/bin/odradek-jdk.sh"
   jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
-  odradek_build "$base_dir" "$jdk" && odradek_prepare "$base_dir" "$jdk"
+  odradek_build "$base_dir" "$jdk" && odradek_create_caches "$base_dir" "$jdk"
 fi

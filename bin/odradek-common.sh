@@ -1,18 +1,19 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2034 # functions set variables for those that call them
-# Sourced by the other scripts: processes and folders, on Linux, Alpine and macOS alike.
+# shellcheck disable=SC2034 # functions set variables for their callers
+# Process and directory helpers for Linux (including Alpine) and macOS. The other scripts source this file.
 #
-#   odradek_home <script>            prints the home of Odradek, the folder above that of a script which is no link
-#   odradek_libraries <home>         sets `broker_folder` and `tools_folder` to those with the jars of the broker and of Kafka's tools,
-#                                    and `build_folder` to the one for the lock and the log of builds
-#   odradek_processes [pid]          prints the id and the command line of every process, or of one
-#   odradek_folder <home> <name> [look]   sets `folder` to where those who try things out keep data, logs or clusters: a
-#                                    folder of that name in the home, or in the user's own files where this user can not
-#                                    write there, as in that of a package, or where root has tried things out before; says
-#                                    so in one line. To look only, one in the home will do where there is no own
-#   odradek_address <file>           sets `address` to the file's URL, as log4j takes it
-#   odradek_leave_node_alone         takes out of the environment what only the running node may have: its ports, its agents,
-#                                    its logs
+#   odradek_home <script>            prints the installation directory, given a script path that is not a symbolic link
+#   odradek_libraries <home>         sets `broker_folder` and `tools_folder` to the directories with the jars of the broker
+#                                    and of Kafka's tools, and `build_folder` to the directory of the build lock and log
+#   odradek_processes [pid]          prints the ID and the command line of all processes, or of one
+#   odradek_writable_folder <home> <name> [read-only]
+#                                    sets `folder` to the default directory for data, logs or a cluster: <home>/<name>. If
+#                                    that is not writable (in a package, or after a run as root), selects and prints a
+#                                    per-user directory. With a third argument, an existing <home>/<name> is used unless
+#                                    the per-user directory exists
+#   odradek_file_url <file>          sets `file_url` to the URL of a file, for log4j
+#   odradek_unset_node_options       removes the ports, agents and JVM log files from the environment, because only the
+#                                    running node may use them
 
 # The flags that select a garbage collector.
 odradek_collectors='UseSerialGC UseParallelGC UseG1GC UseZGC UseShenandoahGC UseEpsilonGC'
@@ -20,15 +21,15 @@ odradek_collectors='UseSerialGC UseParallelGC UseG1GC UseZGC UseShenandoahGC Use
 odradek_home() {
   local home
   home=$(cd "${1%/*}/.." && pwd)
-  # The folder of the scripts may itself be a link, kept where another broker was so that its service goes on. Followed only
-  # then: a folder with a broker is a home, whatever its bin/ is.
+  # bin/ may itself be a symbolic link, placed where another broker was installed so that its service definition keeps
+  # working. The link is followed only if its parent directory contains no broker.
   [ -d "$home/broker" ] || [ -d "$home/libs/broker" ] || home=$(cd -P "${1%/*}/.." && pwd)
   printf '%s\n' "$home"
 }
 
 odradek_libraries() {
   if [ -d "$1/libs/broker" ]; then
-    # A package.
+    # This is an installed package.
     broker_folder=$1/libs/broker tools_folder=$1/libs/tools build_folder=$1/libs
   else
     broker_folder=$1/broker/target tools_folder=$1/tools/target build_folder=$1/target
@@ -42,7 +43,7 @@ odradek_processes() {
     ps -ww "$@" -o pid= -o args=
     return
   fi
-  # Not by ps, which may be missing, and cuts long lines where it is that of busybox.
+  # Read /proc, because ps may be missing and BusyBox's ps truncates long lines.
   for file in /proc/${1:-[0-9]*}/cmdline; do
     id=${file#/proc/}
     command=
@@ -51,31 +52,31 @@ odradek_processes() {
   done
 }
 
-odradek_folder() {
-  local home=$1 name=$2 place=$1 own=~
+odradek_writable_folder() {
+  local home=$1 name=$2 place=$1 user_dir=~
   folder=$home/$name
   if [ -e "$folder" ]; then place=$folder; fi
   [ -w "$place" ] && return
-  own=${XDG_DATA_HOME:-$own/.local/share}/odradek/$name
-  [ -n "${3:-}" ] && [ -e "$folder" ] && ! [ -e "$own" ] && return
-  # Some services have no home.
-  { [ -d "${own%/*}" ] || mkdir -p "${own%/*}"; } 2>/dev/null || own=${TMPDIR:-/tmp}/odradek-$UID/$name
-  folder=$own
-  echo "using $folder, for nothing can be written to $place"
+  user_dir=${XDG_DATA_HOME:-$user_dir/.local/share}/odradek/$name
+  [ -n "${3:-}" ] && [ -e "$folder" ] && ! [ -e "$user_dir" ] && return
+  # Some service accounts have no home directory.
+  { [ -d "${user_dir%/*}" ] || mkdir -p "${user_dir%/*}"; } 2>/dev/null || user_dir=${TMPDIR:-/tmp}/odradek-$UID/$name
+  folder=$user_dir
+  echo "Using $folder because $place is not writable"
 }
 
-odradek_address() {
+odradek_file_url() {
   local character code
-  # What a URL cannot have, and a comma, which would end the name, have another form there.
-  address=$1
+  # Percent-encode the characters that are invalid in a URL, and the comma, which log4j treats as a separator.
+  file_url=$1
   for character in % ' ' ',' '[' ']' '#' '?' '"' '<' '>' '\' '^' '`' '{' '|' '}'; do
     printf -v code '%%%02X' "'$character"
-    address=${address//"$character"/$code}
+    file_url=${file_url//"$character"/$code}
   done
-  address=file://$address
+  file_url=file://$file_url
 }
 
-odradek_leave_node_alone() {
+odradek_unset_node_options() {
   local variable option options
   unset JMX_PORT KAFKA_JMX_OPTS KAFKA_GC_LOG_OPTS KAFKA_DEBUG
   for variable in KAFKA_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_HEAP_OPTS KAFKA_LOG4J_OPTS; do

@@ -6,10 +6,11 @@
 # A node deletes the marker file once it holds its directories and ports. If it exits before that, this function prints its
 # output and returns its status. The output of a process that is still running is never overwritten.
 
-# In steps of 50 ms. After that the node is probably recovering its logs, and the start counts as successful, as in Kafka.
+# Maximum wait, in steps of 50 ms. After that the node is probably recovering its logs, and the start counts as successful, as
+# in Kafka.
 odradek_daemon_steps=300
 
-# Sets `writer` to the id of a process whose standard output is the file, or to nothing.
+# Sets `writer` to the ID of a process whose standard output is the file, or to nothing.
 odradek_find_writer() {
   local descriptor
   writer=
@@ -27,20 +28,20 @@ odradek_find_writer() {
 }
 
 odradek_daemon() {
-  local out=$1 marker=$2 own=$1 writer='' pid step=0 status=0
+  local out=$1 marker=$2 target_file=$1 writer='' pid step=0 status=0
   shift 2
   [ -f "$out" ] && odradek_find_writer "$out"
-  [ -z "$writer" ] || own=$out.$$
+  [ -z "$writer" ] || target_file=$out.$$
   [ -z "$marker" ] || : >"$marker"
-  # Does what nohup does, which not every machine has.
-  { trap '' HUP; exec "$@"; } >"$own" 2>&1 </dev/null &
+  # Equivalent to nohup, which is not installed everywhere.
+  { trap '' HUP; exec "$@"; } >"$target_file" 2>&1 </dev/null &
   pid=$!
 
   while [ -e "$marker" ] && [ $((step += 1)) -le $odradek_daemon_steps ]; do
     if ! kill -0 "$pid" 2>/dev/null; then
       wait "$pid" || status=$?
-      [ -f "$own" ] && tail -n 20 "$own" >&2
-      [ -z "$writer" ] || rm -f "$own"
+      [ -f "$target_file" ] && tail -n 20 "$target_file" >&2
+      [ -z "$writer" ] || rm -f "$target_file"
       rm -f "$marker"
       return "$status"
     fi
@@ -50,7 +51,7 @@ odradek_daemon() {
 
   # Two processes share LOG_DIR. As in Kafka, the usual name belongs to the newer one.
   if [ -n "$writer" ]; then
-    mv "$out" "$out.$writer" && mv "$own" "$out"
+    mv "$out" "$out.$writer" && mv "$target_file" "$out"
     echo "Process $writer was writing to $out; its output continues in $out.$writer"
   fi
 }

@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# Sourced by the scripts that run Java or Maven: finds a Java 25, and sees to a locale in which it finds every file.
+# Finds a JDK 25 or later, and selects a locale that supports non-ASCII file names. Sourced by the scripts that run Java or
+# Maven.
 #
-#   odradek_find_jdk   prints the home of the first one found and returns 0, or says on stderr what is missing and where
-#                      it looked, and returns 1
-#   odradek_machine <home>   sets `machine` to the folder of native libraries for the Java in a home: x86_64, aarch64,
-#                      powerpc64le, riscv64 or s390x; or x86_64-musl, the only other C library for which a codec has one
+#   odradek_find_jdk         prints the home of the first suitable JDK; if there is none, prints the searched locations to
+#                            standard error and returns 1
+#   odradek_machine <home>   sets `machine` to the name of the native library directory for a JDK: x86_64, aarch64,
+#                            powerpc64le, riscv64, s390x, or x86_64-musl (the only musl platform with a codec library)
 
-# In the C locale Java finds no file whose name is not ASCII, not even the jars in such a folder; C.UTF-8 differs in that alone.
-# Where there is no such locale all is as before.
+# In the C locale, Java cannot open paths that are not ASCII, including those of its jars. C.UTF-8 differs only in the
+# encoding. If that locale is not installed, nothing changes.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
   C | POSIX) { if [ -n "${LC_ALL:-}" ]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi; } 2>/dev/null ;;
 esac
 
-# Sets `major` to the major version of the Java in a home; from its release file where it has one, since that starts no
-# process.
+# Sets `major` to the major version of the JDK in $1. Prefers the release file, which avoids starting a process.
 odradek_java_major() {
   local home=$1 line
   major=
@@ -30,8 +30,8 @@ odradek_java_major() {
   [ -n "$major" ]
 }
 
-# By its release file rather than bash's HOSTTYPE, which other shells export with words of their own; that is for runtimes
-# made by jlink, whose file says less.
+# Prefers the JDK's release file, because other shells export HOSTTYPE with different values. HOSTTYPE is the fallback for
+# jlink runtimes, whose release file does not name the architecture.
 odradek_machine() {
   local line library=${OSTYPE:-}
   machine=${HOSTTYPE%%-*}
@@ -52,8 +52,8 @@ odradek_machine() {
 }
 
 odradek_find_jdk() {
-  local home major on_path link own=~
-  local sdkman=${SDKMAN_DIR:-$own/.sdkman}
+  local home major on_path link user_home=~
+  local sdkman=${SDKMAN_DIR:-$user_home/.sdkman}
   if odradek_java_major "${JAVA_HOME:-}" && [ "$major" -ge 25 ]; then
     printf '%s\n' "$JAVA_HOME"
     return 0
@@ -72,7 +72,7 @@ odradek_find_jdk() {
       return 0
     fi
   done
-  # What is on PATH may be a script that starts the Java which a version manager has chosen; it alone knows where that is.
+  # The java on PATH may be the shim of a version manager. Only running it reveals the JDK's location.
   if [ -n "$on_path" ]; then
     home=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
     if odradek_java_major "$home" && [ "$major" -ge 25 ]; then
@@ -80,6 +80,6 @@ odradek_find_jdk() {
       return 0
     fi
   fi
-  echo "Odradek needs a JDK 25 or later; looked in JAVA_HOME (${JAVA_HOME:-not set}), on PATH, in /usr/lib/jvm and in $sdkman/candidates/java" >&2
+  echo "Odradek requires JDK 25 or later, but none was found in JAVA_HOME (${JAVA_HOME:-not set}), PATH, /usr/lib/jvm or $sdkman/candidates/java" >&2
   return 1
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures the parts of Odradek under JMH, Apache Kafka's classes beside them, with what they allocate. Ends with a table,
-# and with benchmarks/target/microbenchmarks.json. Takes about a quarter of an hour; arguments are JMH's:
+# Runs the JMH microbenchmarks of Odradek and of the equivalent Apache Kafka classes, including allocations. Prints a table
+# and writes benchmarks/target/microbenchmarks.json. Takes about 15 minutes. Arguments are passed to JMH:
 #
 #   odradek-microbenchmark.sh [-f FORKS] [-i ITERATIONS] [-p compression=lz4] ... [-l | -h] [NAME ...]
 
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do

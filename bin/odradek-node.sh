@@ -1,46 +1,47 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
-# Sourced by kafka-run-class.sh: how Java runs a node, and what else is in the broker's jars.
+# Sourced by kafka-run-class.sh: sets the class path and JVM options for a node and the other classes in the broker's jars.
 
 jdk=$(odradek_find_jdk 2>&1) || { echo "$jdk"; exit 1; }
 odradek_build "$base_dir" "$jdk" || exit 1
-# Not before a start in earnest, which should not wait for what it can do without.
-case " $* " in *" --quick-start "*) odradek_prepare "$base_dir" "$jdk" ;; esac
+# Only a quick start creates the optional AOT caches. A regular start should not wait for them.
+case " $* " in *" --quick-start "*) odradek_create_caches "$base_dir" "$jdk" ;; esac
 
-# In a fixed order: the cache of classes made ahead of time holds for this class path only.
+# The order is fixed, because the AOT cache is valid only for this class path.
 class_path=
 for jar in "$broker_folder"/odradek-broker-*.jar "$broker_folder"/lib/*.jar; do class_path+=${class_path:+:}$jar; done
 
-# The third spares a start the bytecode that reflection would otherwise be turned into; nothing here reflects often.
+# useNativeAccessorOnly avoids generating bytecode for reflection at startup. No hot path uses reflection.
 jvm=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djdk.reflect.useNativeAccessorOnly=true)
-# What is hot was learned in training, so the compiler need not watch it for long again: at a few hundred requests a second
-# the usual thresholds leave the request path half compiled for a quarter of a minute.
+# The AOT cache already has method profiles, so the compiler thresholds are lowered. At a few hundred requests per second, the
+# defaults leave the request path only partly compiled for about 15 seconds.
 jvm+=(-XX:Tier4InvocationThreshold=500 -XX:Tier4MinInvocationThreshold=100 -XX:Tier4CompileThreshold=1000)
 jvm+=(-XX:Tier4BackEdgeThreshold=8000)
-# What the compiler needed at the start goes back to the operating system. Not every 5 s: just then the JVM itself gives it up.
+# Return the memory that the compiler used at startup to the operating system. The interval is not 5 s, which would coincide
+# with the JVM's own release of that memory.
 jvm+=(-XX:TrimNativeHeapInterval=3000)
-# What netty would otherwise record of every hundredth buffer, to find those that are never given back, is for tests.
+# netty's leak detection, which samples about one buffer in a hundred, is only for tests.
 jvm+=(-Dio.netty.leakDetection.level=disabled)
-# Where the native libraries of netty and the codecs lie unpacked; what is not there is unpacked to /tmp when it is needed.
+# The unpacked native libraries of netty and the codecs. A missing library is unpacked to /tmp on demand.
 native=$broker_folder/native
 odradek_machine "$jdk"
 jvm+=("-Djava.library.path=$native:$native/${machine%-musl}${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}")
 jvm+=("-Dorg.xerial.snappy.lib.path=$native/$machine")
-# JMX_PORT adds this module, and the cache below holds for the same modules only. A runtime made by jlink may lack it.
+# JMX_PORT adds this module, and the AOT cache is valid only for the same set of modules. A jlink runtime may lack it.
 for agent in "$jdk"/lib/libmanagement_agent.*; do
   [ -e "$agent" ] && jvm+=(--add-modules=jdk.management.agent) && break
 done
 odradek_use_cache "$broker_folder/odradek.aot" "$jdk"
 jvm+=("-Dodradek.home=$base_dir")
-# An agent may log before the node does: what the node says last must not be lost with the JDK's own log manager.
+# Set here because an agent may initialize logging first. The JDK's own log manager would lose the node's shutdown messages.
 jvm+=(-Djava.util.logging.manager=dev.odradek.broker.logging.NodeLogManager)
-# Has the JDK make its MBean server, if anybody asks for one, with the node's metrics in it.
+# Registers the node's metrics when the platform MBean server is first requested.
 jvm+=(-Djavax.management.builder.initial=dev.odradek.broker.metrics.NodeMBeans)
-# Loaded only for classes of users that the properties name.
+# These jars are loaded only if the configuration names plug-ins.
 jvm+=("-Dodradek.kafka.jars=$tools_folder/lib")
 if [ -z "${KAFKA_LOG4J_OPTS:-}" ] && [ -r "$base_dir/config/log4j2.yaml" ]; then
-  odradek_address "$base_dir/config/log4j2.yaml"
-  jvm+=("-Dlog4j2.configurationFile=$address")
+  odradek_file_url "$base_dir/config/log4j2.yaml"
+  jvm+=("-Dlog4j2.configurationFile=$file_url")
 fi
 
 jvm+=(-XX:+UseCompactObjectHeaders)

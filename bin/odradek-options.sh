@@ -1,16 +1,16 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
-# Sourced by kafka-run-class.sh: combines the user's JVM options with the defaults. The user's options always win.
+# Sourced by kafka-run-class.sh: combines the user's JVM options with the defaults. The user's options take precedence.
 #
 #   odradek_split_command <word>...        sets `main_class`, and `leading_options` to the number of JVM options before it
-#   odradek_user_options <option>...       sets the array `user_options` to those that this Java still knows, and notes which
-#                                          subjects they and the JVM's own environment variables cover
-#   odradek_user_sets <subject>            whether one of the user's options is about that subject
-#   odradek_uses_default_heap              whether the user has left all sizes of the heap alone
-#   odradek_default_options <option>...    sets the array `default_options` to those whose subject the user has left alone
+#   odradek_user_options <option>...       sets the array `user_options` to the options that Java 25 still supports, and
+#                                          records their subjects and those in the JVM's own environment variables
+#   odradek_user_sets <subject>            returns whether the user has set an option with that subject
+#   odradek_uses_default_heap              returns whether the user has set no heap size
+#   odradek_default_options <option>...    sets the array `default_options` to the options whose subject the user has not set
 #
 # An option's subject is the name of its flag or property, or one of the groups in odradek_subject. Placing the defaults first
-# would not be enough: some options exclude each other, and the JVM reads JAVA_TOOL_OPTIONS before its command line.
+# would not be enough: some options are mutually exclusive, and the JVM reads JAVA_TOOL_OPTIONS before its command line.
 
 odradek_split_command() {
   leading_options=0
@@ -32,7 +32,7 @@ odradek_split_command() {
   main_class=${1:-}
 }
 
-# Sets `subject`. It is empty for options that add to each other.
+# Sets `subject`. It is empty for options that are cumulative.
 odradek_subject() {
   if [[ $1 == -XX:+Use*GC && " $odradek_collectors " == *" ${1#-XX:+} "* ]]; then
     subject=collector
@@ -54,7 +54,7 @@ odradek_subject() {
 # Adds the subjects of options, and of the option files that they name, to `user_subjects`.
 #
 #   $1   how many more levels of files to follow
-odradek_note_subjects() {
+odradek_record_subjects() {
   local depth=$1 option subject
   shift
   for option in "$@"; do
@@ -62,10 +62,10 @@ odradek_note_subjects() {
     odradek_subject "$option"
     user_subjects+="$subject "
     case $option in
-      @*) odradek_note_file "$depth" "${option#@}" '' ;;
-      -XX:VMOptionsFile=*) odradek_note_file "$depth" "${option#*=}" '' ;;
-      -XX:Flags=*) odradek_note_file "$depth" "${option#*=}" -XX: ;;
-      # The values by which odradek-sizing.sh selects a collector. The last one counts.
+      @*) odradek_record_file "$depth" "${option#@}" '' ;;
+      -XX:VMOptionsFile=*) odradek_record_file "$depth" "${option#*=}" '' ;;
+      -XX:Flags=*) odradek_record_file "$depth" "${option#*=}" -XX: ;;
+      # The values by which odradek-sizing.sh selects a collector. The last occurrence wins.
       -Xmx*) user_heap=${option#-Xmx} ;;
       -XX:MaxHeapSize=*) user_heap=${option#*=} ;;
       -XX:MaxRAM=*) user_ram=${option#*=} ;;
@@ -83,19 +83,19 @@ odradek_note_subjects() {
   done
 }
 
-# $1 levels left, $2 the file, $3 the prefix that its options leave out. The JVM reports a file that cannot be read.
-odradek_note_file() {
+# $1 is the remaining nesting depth, $2 the file, and $3 the prefix that its options omit. The JVM reports unreadable files.
+odradek_record_file() {
   local line words
   [ "$1" -gt 0 ] && [ -f "$2" ] && [ -r "$2" ] || return 0
   while IFS= read -r line || [ -n "$line" ]; do
     line=${line%%#*}
     read -r -a words <<<"${line//$'\r'/}"
-    [ ${#words[@]} = 0 ] || odradek_note_subjects $(($1 - 1)) "${words[@]/#/$3}"
+    [ ${#words[@]} = 0 ] || odradek_record_subjects $(($1 - 1)) "${words[@]/#/$3}"
   done <"$2"
 }
 
-# Options of the Java releases that run Kafka, 8 to 23, with which Java 25 refuses to start. None affects behaviour other than
-# tuning or the format of the GC log.
+# Returns whether Java 25 refuses to start with an option from Java 8 to 23, the releases that run Kafka. These options affect
+# only tuning or the format of the GC log.
 odradek_is_removed() {
   case ${1#-XX:} in
     *CMS* | ?UseConcMarkSweepGC | ?UseParNewGC | ?UseParallelOldGC | ?AggressiveOpts | ?UseFastAccessorMethods | *BiasedLocking* | \
@@ -119,7 +119,7 @@ odradek_user_options() {
   [ -z "$removed" ] || echo "Ignoring JVM options that Java 25 no longer supports:$removed" >&2
   user_subjects=' ' user_heap='' user_ram='' user_ram_percentage='' user_processors='' user_container_support=''
   # shellcheck disable=SC2086 # each variable holds several options
-  odradek_note_subjects 3 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} "${user_options[@]}" ${_JAVA_OPTIONS:-}
+  odradek_record_subjects 3 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} "${user_options[@]}" ${_JAVA_OPTIONS:-}
 }
 
 odradek_user_sets() {

@@ -1,29 +1,29 @@
 #!/usr/bin/env bash
-# Runs simulated clusters of production code under random faults, one seed after another on all
-# cores, and ends at the first seed that breaks an invariant:
+# Runs the production code in simulated clusters with random faults. Runs consecutive seeds on all cores, and stops at the
+# first seed that violates an invariant.
 #
-#   bin/odradek-simulate.sh FROM COUNT [BROKERS]    whole clusters of at most BROKERS brokers (5)
+#   bin/odradek-simulate.sh FROM COUNT [BROKERS]    full clusters of at most BROKERS brokers (default: 5)
 #   bin/odradek-simulate.sh --transactions FROM COUNT [BROKERS]
-#                                                   the same with clients that work in transactions
+#                                                   the same with transactional clients
 #   bin/odradek-simulate.sh --groups FROM COUNT [BROKERS]
-#                                                   the same with consumers in groups
+#                                                   the same with consumer groups
 #   bin/odradek-simulate.sh --shares FROM COUNT [BROKERS]
-#                                                   the same with consumers in share groups
+#                                                   the same with share groups
 #   bin/odradek-simulate.sh --slow FROM COUNT       small clusters with a slow disk, follower or client, which must
 #                                                   delay nothing else
-#   bin/odradek-simulate.sh --quorum FROM COUNT     metadata quorums alone, which is faster
-#   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each from its recorded seed on
-#   bin/odradek-simulate.sh --bugs NAME...          searches for these
-#   bin/odradek-simulate.sh --quorum --bugs ...     the same in quorums
+#   bin/odradek-simulate.sh --quorum FROM COUNT     only the metadata quorum, which is faster
+#   bin/odradek-simulate.sh --bugs                  searches for all planted bugs, each starting at its recorded seed
+#   bin/odradek-simulate.sh --bugs NAME...          searches for the named bugs
+#   bin/odradek-simulate.sh --quorum --bugs ...     the same for the metadata quorum
 #
-# COUNT is a number of seeds, or a duration such as 90s, 10m or 2h.
-# The last three are described in sim/planted-bugs.md.
+# FROM is the first seed. COUNT is a number of seeds, or a duration such as 90s, 10m or 2h.
+# The last three forms are described in sim/planted-bugs.md.
 #
-# SIMULATE_OPTS=-Dtrace=true tells what happens in a seed, -Dall=true goes on after one that fails.
+# SIMULATE_OPTS=-Dtrace=true prints the events of a seed; -Dall=true continues after a failed seed.
 # See docs/internals/testing.md.
-# Needs a build with tests compiled: mvn -q package -DskipTests
+# Requires a build with compiled tests: mvn -q package -DskipTests
 set -euo pipefail
-# The home of Odradek, also when a symbolic link led here. CDPATH would lead cd elsewhere.
+# Find the installation directory, following symbolic links. CDPATH is unset because it would redirect cd.
 unset CDPATH
 script=${BASH_SOURCE[0]}
 while [ -L "$script" ]; do
@@ -67,7 +67,7 @@ for each in broker/*/target/classes broker/*/target/test-classes; do
     [ ! -d "$each" ] || classes+=:$each
 done
 if [ ! -d "$module/target/test-classes" ] || [ ! -d broker/target/lib ]; then
-    echo "There is no build yet: mvn -q package -DskipTests" >&2
+    echo "Odradek is not built yet. Run: mvn -q package -DskipTests" >&2
     exit 1
 fi
 agent=()

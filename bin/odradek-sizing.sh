@@ -1,17 +1,18 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables are shared with the script that sources this one
-# Sourced by odradek-node.sh: selects the collector and the size of the young generation by heap and processors. It finds both as
-# the JVM does, but starts no process on Linux, so that the start takes no longer. See docs/operating/sizing.md.
+# Sourced by odradek-node.sh: selects the garbage collector and the young generation size from the heap size and the processor
+# count. Both are determined as the JVM does, but on Linux without starting a process, which would slow down startup. See
+# docs/operating/sizing.md.
 #
-#   odradek_count_processors            sets `processors`
-#   odradek_default_heap                sets `heap` to the default sizes for `processors`
-#   odradek_select_collector <option>...   sets `collector` to the options for `processors` and the heap; the arguments are the
-#                                       default sizes, if they apply
+#   odradek_count_processors               sets `processors`
+#   odradek_default_heap                   sets `heap` to the default sizes for `processors`
+#   odradek_select_collector <option>...   sets `collector` to the options for `processors` and the heap; the arguments are
+#                                          the default sizes, if they apply
 
-# The prefix of /proc and /sys. Tests set it to a folder with the files of another machine.
+# The prefix of /proc and /sys. Tests set it to a directory with the files of another machine.
 system_root=
 
-# Sets `bytes` from a size of the JVM, such as 512m or 6G; to nothing if it is malformed, which the JVM reports.
+# Sets `bytes` from a JVM size such as 512m or 6G. The result is empty for a malformed size, which the JVM reports.
 odradek_parse_size() {
   bytes=
   [[ $1 =~ ^([0-9]{1,18})([kKmMgGtT]?)$ ]] || return 0
@@ -24,8 +25,7 @@ odradek_parse_size() {
   esac
 }
 
-# Sets `cgroups` to the folders whose limits apply to this process: its own and those above it, of cgroup v2 or of the v1
-# controller $1.
+# Sets `cgroups` to the directories of this process's cgroup and its ancestors, for cgroup v2 or the v1 controller $1.
 odradek_find_cgroups() {
   local controllers path base
   cgroups=()
@@ -90,7 +90,7 @@ odradek_measure_memory() {
   done
 }
 
-# Sets `heap_mb` to the largest size of the heap.
+# Sets `heap_mb` to the maximum heap size.
 odradek_measure_heap() {
   local option size=${user_heap:-} percent=${user_ram_percentage:-25}
   for option in "$@"; do
@@ -118,9 +118,10 @@ odradek_default_heap() {
   heap="-Xms$((young_mb + 52))m -Xmx512m -XX:NewSize=${young_mb}m -XX:MaxDirectMemorySize=512m"
 }
 
-# A young pause lasts as long as copying the survivors takes, and all objects may survive, as when offsets are loaded. So the
-# young generation is limited, whatever the heap. The serial collector returns memory and needs no threads; a broker wants the
-# memory for the page cache. Its full pauses grow with the heap, though, which G1 avoids where it has processors to spare.
+# A young collection pauses for as long as it takes to copy the survivors, and all objects may survive, for example while
+# offsets are loaded. The young generation is therefore capped for any heap size. The serial collector needs no threads and
+# returns memory, which a broker needs for the page cache. However, its full pauses grow with the heap, which G1 avoids if
+# there are spare processors.
 odradek_select_collector() {
   odradek_measure_heap "$@"
   if [ "$heap_mb" -le 1024 ] || [ "$processors" -le 2 ] || odradek_user_sets UseG1GC; then
@@ -128,11 +129,11 @@ odradek_select_collector() {
     collector=-XX:+UseSerialGC
     [ "$young_mb" -ge $((heap_mb / 3)) ] || collector+=" -XX:MaxNewSize=${young_mb}m"
   else
-    # Without a minimum of its own, G1 keeps a twentieth of the heap for the young generation, whatever the pauses.
+    # Without an explicit minimum, G1 reserves 5% of the heap for the young generation, regardless of pause times.
     odradek_scale_young 16 64 $((heap_mb / 3))
     collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:NewSize=32m -XX:MaxNewSize=${young_mb}m"
     collector+=" -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent"
   fi
-  # Otherwise loading classes, for TLS or a plug-in, collects the whole heap.
+  # Without this option, loading classes for TLS or a plug-in triggers a full collection.
   collector+=" -XX:MetaspaceSize=96m"
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs Trogdor, which puts load and faults on a cluster.
+# Runs Trogdor, Kafka's framework for workloads and fault injection.
 
 case ${1:-} in
   agent) class=agent.Agent ;;
@@ -7,7 +7,7 @@ case ${1:-} in
   agent-client) class=agent.AgentClient ;;
   coordinator-client) class=coordinator.CoordinatorClient ;;
   *)
-    echo "USAGE: $0 agent | coordinator | agent-client | coordinator-client [options]; each says with --help what it takes"
+    echo "USAGE: $0 agent | coordinator | agent-client | coordinator-client [options]; run a command with --help for its options"
     exit 1
     ;;
 esac

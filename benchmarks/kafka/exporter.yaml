@@ -1,4 +1,4 @@
-# The JMX exporter in Apache Kafka's process: every number of every MBean, as Odradek tells it.
+# Configuration of the JMX exporter in Apache Kafka's process. Exports every numeric MBean attribute, as Odradek does.
 lowercaseOutputName: true
 rules:
   - pattern: ".*"
