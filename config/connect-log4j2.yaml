@@ -1,4 +1,4 @@
-# What a worker of Connect logs, to standard output and to logs/connect.log, which begins anew each hour.
+# Logging of a Kafka Connect worker: to standard output and to logs/connect.log, which is rolled every hour.
 Configuration:
   Properties:
     Property:

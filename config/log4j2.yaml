@@ -1,5 +1,5 @@
-# What a node logs: lines on standard output, and files that begin anew each hour. It takes effect at the next start.
-# A node knows by heart what is said here. Once something is changed it needs log4j to read it, and starts a little later.
+# Logging of a node: to standard output, and to files that are rolled every hour. Changes take effect at the next start. This
+# configuration is built into the node. If you change it, the node loads log4j to read it, and starts slightly slower.
 Configuration:
   Properties:
     Property:
@@ -50,14 +50,14 @@ Configuration:
           pattern: "${pattern}"
         TimeBasedTriggeringPolicy: {}
   Loggers:
-    # Libraries, and classes of your own.
+    # Libraries and plug-ins.
     Root:
       level: WARN
       AppenderRef:
         - ref: stdout
         - ref: server
     Logger:
-      # The node: Kafka's names of its loggers hold here too.
+      # The node itself. Kafka's logger names apply.
       - name: kafka
         level: INFO
       - name: org.apache.kafka
@@ -80,13 +80,13 @@ Configuration:
         AppenderRef:
           - ref: stdout
           - ref: stateChange
-      # What clients were refused; with DEBUG also what they were allowed.
+      # INFO logs denied operations. DEBUG also logs allowed operations.
       - name: kafka.authorizer.logger
         level: INFO
         additivity: false
         AppenderRef:
           ref: authorizer
-      # With DEBUG each request.
+      # DEBUG logs every request.
       - name: kafka.request.logger
         level: WARN
         additivity: false

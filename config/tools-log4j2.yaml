@@ -1,4 +1,4 @@
-# What the tools in bin/ log: warnings and errors, to standard error, so that their output stays as it is.
+# Logging of the tools in bin/: warnings and errors go to standard error, so that they do not mix with a tool's output.
 Configuration:
   Appenders:
     Console:

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# image.sh [name:tag]: makes package/target/odradek-<version>-image.tar, a container image for `docker load`, `podman load` and
-# whatever reads OCI archives. It needs what `mvn package` has made, a JDK 25 and Debian's apt, and asks no registry of images.
+# image.sh [name:tag]: builds package/target/odradek-<version>-image.tar, a container image for `docker load`, `podman load`
+# and other tools that read OCI archives. Requires the output of `mvn package`, JDK 25 and Debian's apt. Uses no image
+# registry.
 #
-# Layers, from the one that changes least: packages of Debian, a Java runtime, libraries, Odradek.
+# The layers, from least to most frequently changed: Debian packages, Java runtime, libraries, Odradek.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=bin/odradek-jdk.sh
@@ -10,7 +11,7 @@ cd "$(dirname "$0")/.."
 
 jdk=$(odradek_find_jdk)
 stamp=$(sed -n 's/.*<project.build.outputTimestamp>\(.*\)<.*/\1/p' pom.xml)
-for package in package/target/archive/odradek-*; do [ -d "$package" ] || { echo "run mvn package first"; exit 1; }; done
+for package in package/target/archive/odradek-*; do [ -d "$package" ] || { echo "No package found: run mvn package first"; exit 1; }; done
 version=${package##*/odradek-}
 name=${1:-odradek:$version}
 work=$PWD/package/target/image
@@ -18,7 +19,7 @@ architecture=$(dpkg --print-architecture)
 odradek_machine "$jdk"
 mkdir -p "$work/layers"
 
-# Adds files of a tree to the tar of a layer: pack <tar> <tree> <owner> <mode> <file>...
+# pack <tar> <tree> <owner> <mode> <file>...: appends files from a directory tree to the tar file of a layer.
 pack() {
   local tar=$1 tree=$2 owner=$3 mode=$4
   shift 4
@@ -26,19 +27,19 @@ pack() {
     -rf "$tar" "$@"
 }
 
-# layer <name> <key>: whether a layer has to be made, since what the key tells of has changed.
-layer() {
+# begin_layer <name> <key>: returns 1 if the layer is up to date for the key. Otherwise clears it for a rebuild.
+begin_layer() {
   tar=$work/layers/$1.tar
   [ -e "$tar.gz" ] && [ "$(cat "$tar.key" 2>/dev/null)" = "$2" ] && return 1
-  echo "making the layer $1"
+  echo "Building layer $1"
   rm -rf "${work:?}/$1" "$tar" "$tar".*
   mkdir -p "$work/$1"
   printf '%s\n' "$2" >"$tar.key.new"
 }
 
-# Compresses the layer that was made, beside the next one.
+# Compresses the finished layer in the background while the next one is built.
 jobs=()
-finish() {
+finish_layer() {
   compress "$tar" &
   jobs+=("$!")
 }
@@ -52,18 +53,18 @@ compress() {
 packages=(base-files bash busybox gcc-12-base libc-bin libc6 libgcc-s1 libtinfo6)
 download() { (cd "$work/packages" && rm -f ./*.deb && apt-get download -qq "${packages[@]}") >"$work/apt.log" 2>&1; }
 versions=$(apt-cache show --no-all-versions "${packages[@]}" 2>/dev/null | sed -n 's/^SHA256: //p' | sort) || true
-if layer debian "$versions $(cat package/image/etc/{passwd,group,nsswitch.conf})"; then
+if begin_layer debian "$versions $(cat package/image/etc/{passwd,group,nsswitch.conf})"; then
   root=$work/debian
   mkdir -p "$work/packages" "$root"/usr/{bin,sbin,lib,lib64} "$root"/{etc,home/appuser,root,tmp} "$root/var/lib/dpkg"
   for folder in bin sbin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
-  # A list that is missing or old can be had anew by root.
+  # If the package lists are missing or outdated, root can update them and retry.
   download || { [ "$(id -u)" = 0 ] && apt-get update -qq >/dev/null && download; } ||
     { cat "$work/apt.log"; echo "Failed to download Debian's packages: run apt-get update as root"; exit 1; }
   for deb in "$work"/packages/*.deb; do
     dpkg-deb --fsys-tarfile "$deb" | tar -C "$root" -x --keep-directory-symlink --no-same-owner \
       --exclude='./usr/share/man' --exclude='./usr/share/locale' --exclude='./usr/share/info' --exclude='./usr/share/lintian' \
       --exclude='./usr/lib/*/gconv' --exclude='./lib/*/gconv'
-    # What scanners look for known faults in.
+    # Vulnerability scanners read the installed packages from this file.
     { dpkg-deb -f "$deb" && printf 'Status: install ok installed\n\n'; } >>"$root/var/lib/dpkg/status"
   done
   ln -sf bash "$root/usr/bin/sh"
@@ -75,27 +76,27 @@ if layer debian "$versions $(cat package/image/etc/{passwd,group,nsswitch.conf})
   pack "$tar" "$root" 0 u+rwX,go=rX --exclude=./tmp --exclude=./home/appuser .
   pack "$tar" "$root" 0 1777 ./tmp
   pack "$tar" "$root" 1000 750 ./home/appuser
-  finish
+  finish_layer
 fi
 
-# All that plugins and tools may need: without compilers, other languages, and windows to click in.
+# All modules that plug-ins and tools may need. Compilers, other languages and GUI tools are left out.
 modules=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.jfr,jdk.management
 modules+=,jdk.management.agent,jdk.management.jfr,jdk.naming.dns,jdk.naming.rmi,jdk.net,jdk.security.auth
 modules+=,jdk.security.jgss,jdk.unsupported,jdk.zipfs
 java=$work/java/opt/java
-if layer java "$modules $(cat "$jdk/release")"; then
+if begin_layer java "$modules $(cat "$jdk/release")"; then
   mkdir -p "$work/java/opt"
   "$jdk/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --output "$java"
-  # The cache of classes holds for a runtime of this time.
+  # The AOT cache is valid only for a runtime with this modification time.
   find "$work/java" -exec touch -d "$stamp" {} +
   pack "$tar" "$work/java" 0 u+rwX,go=rX ./opt
-  finish
+  finish_layer
 fi
 
 home=opt/kafka
-# A native library for each machine, and libraries that the broker has as well as the tools, are there once.
+# Keep only this architecture's native libraries, and hard-link the jars that the broker and the tools share.
 libraries=$(find "$package/libs" -name '*.jar' ! -name 'odradek-*' -printf '%P %s\n' | sort)
-if layer libraries "$libraries"; then
+if begin_layer libraries "$libraries"; then
   tree=$work/libraries/$home/libs
   mkdir -p "$tree"/{broker,tools}
   cp -Rp "$package"/libs/broker/{lib,native} "$tree/broker"
@@ -110,12 +111,12 @@ if layer libraries "$libraries"; then
     if cmp -s "$jar" "$same"; then ln -f "$jar" "$same"; fi
   done
   pack "$tar" "$work/libraries" 0 u+rwX,go=rX ./opt
-  finish
+  finish_layer
 fi
 
 jars=$(sha256sum "$package"/libs/*/odradek-*.jar | cut -c1-64)
 scripts=$(find package/image.sh package/image "$package"/{bin,config} -type f -exec sha256sum {} + | cut -c1-64 | sort | sha256sum)
-if layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries"; then
+if begin_layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries"; then
   root=$work/odradek
   tree=$root/$home
   mkdir -p "$tree/logs" "$root"/{usr/bin,var/lib/kafka/data,mnt/shared/config,etc/kafka/secrets}
@@ -123,7 +124,7 @@ if layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries"; the
   cp -Rpl "$work/libraries/$home/libs" "$tree"
   for part in broker tools; do cp -p "$package/libs/$part"/odradek-*.jar "$tree/libs/$part"; done
   cp -p "$package/libs/tools/libraries.txt" "$tree/libs/tools"
-  # Caches of classes hold for one build of Java, and so are made anew with that of the image.
+  # AOT caches are valid for one Java build only, so they are created again with the image's runtime.
   JAVA_HOME=$java "$tree/bin/odradek-build.sh"
   for cache in broker/odradek tools/tools; do
     [ -s "$tree/libs/$cache.aot" ] || { cat "$tree/libs/build.log"; exit 1; }
@@ -136,20 +137,20 @@ if layer odradek "$jars $scripts $modules $(cat "$jdk/release") $libraries"; the
   done
   mapfile -t files < <(cd "$root" && ls -d ./$home/{LICENSE,NOTICE,bin} ./$home/libs/*/{odradek*,*.aot*,libraries.txt} | sort -u)
   pack "$tar" "$root" 0 u+rwX,go=rX "${files[@]}" ./usr/bin
-  # What a node writes, and where people put files. A platform that makes up a user for each container has it in root's group.
+  # Directories that the node or the user writes to. Platforms that assign arbitrary user IDs put the user in the root group.
   pack "$tar" "$root" 1000 ug+rwX,o=rX --no-recursion ./$home ./$home/libs
   pack "$tar" "$root" 1000 ug+rwX,o=rX ./$home/{config,logs} ./etc/{kafka,confluent} ./var/lib/kafka ./mnt/shared/config
-  finish
+  finish_layer
 fi
 
 for job in ${jobs[@]+"${jobs[@]}"}; do wait "$job"; done
 
-# An archive of the OCI with the list that `docker load` reads.
+# Write an OCI archive that also has the manifest.json that `docker load` reads.
 archive=$work/archive
 rm -rf "$archive"
 mkdir -p "$archive/blobs/sha256"
 
-# blob <file>: puts a file there, and sets id and size.
+# blob <file>: adds a file to the archive's blobs, and sets `id` and `size`.
 blob() {
   id=$(sha256sum <"$1" | cut -c1-64)
   size=$(stat -c %s "$1")

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# lay-out.sh <version> <time>: makes the trees of both packages in package/target, archive/ and debian/, from what the modules
-# before it built. <time> is the one that all files in the packages will have: the caches of classes hold for jars of that time.
+# lay-out.sh <version> <time>: creates the directory trees of both packages, package/target/archive and package/target/debian,
+# from the built modules. <time> is the modification time of all packaged files. The AOT caches are valid only for jars with
+# that time.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 version=$1
@@ -10,7 +11,7 @@ debian=$PWD/package/target/debian
 rm -rf package/target/archive "$debian"
 mkdir -p "$home"/{bin,config,libs/broker,libs/tools}
 
-# What simulates and measures needs the sources.
+# The simulation and benchmark scripts need the sources, so they are not packaged.
 for script in bin/*; do
   case $script in */odradek-benchmark.sh | */odradek-microbenchmark.sh | */odradek-simulate.sh) ;; *) cp -p "$script" "$home/bin" ;; esac
 done
@@ -33,7 +34,7 @@ cp -Rp "$home" "$debian/usr/lib/odradek"
 mv "$debian"/usr/lib/odradek/config/* "$debian/etc/odradek"
 rmdir "$debian/usr/lib/odradek/config"
 ln -s /etc/odradek "$debian/usr/lib/odradek/config"
-sed -i.old 's|^log.dirs=.*|log.dirs=/var/lib/odradek/data|; /^# Where the data is/s/\. .*/./' "$debian/etc/odradek/server.properties"
+sed -i.old 's|^log.dirs=.*|log.dirs=/var/lib/odradek/data|; /^# The log directories/s/\. .*/./' "$debian/etc/odradek/server.properties"
 rm "$debian/etc/odradek/server.properties.old"
 for script in "$home"/bin/{kafka-*,connect-*,trogdor}.sh; do
   ln -s "../lib/odradek/bin/${script##*/}" "$debian/usr/bin"
