@@ -1,7 +1,7 @@
 """python3-confluent-kafka: `produce <bootstrap> <topic> <codec> <folder>`, `consume <bootstrap> <topic> <group> <count>`,
-`copy <bootstrap> <from> <to> <count> <whether to end in the middle of a transaction>` or `logins <topic> <file>`.
+`copy <bootstrap> <from> <to> <count> <whether to exit in the middle of a transaction>` or `logins <topic> <file>`.
 
-Records come from the folder's files, one a partition, and go to standard output.
+Produced records are read from the folder, one file per partition. Consumed records are written to standard output.
 """
 
 import json
@@ -12,7 +12,7 @@ import time
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition, libversion
 
 DEADLINE_SECONDS = 180
-LOGIN_SECONDS = 20
+AUTHENTICATION_TIMEOUT_SECONDS = 20
 
 
 def produce(bootstrap, topic, codec, folder):
@@ -51,7 +51,7 @@ def produce(bootstrap, topic, codec, folder):
 
 
 def zip_uneven(files):
-    """Next line of each file, with the file's number, until all are at their end."""
+    """Yields the next line of each file with the file's index, until all files are exhausted."""
     open_files = list(enumerate(files))
     while open_files:
         lines = [(number, file.readline()) for number, file in open_files]
@@ -69,28 +69,28 @@ def consume(bootstrap, topic, group, count):
     consumer.subscribe([topic])
     deadline = time.monotonic() + DEADLINE_SECONDS
     left = int(count)
-    following = {}
+    next_offsets = {}
     output = sys.stdout.buffer
     while left > 0:
         if time.monotonic() > deadline:
-            sys.exit(f"{left} of {count} records did not come in time")
+            sys.exit(f"{left} of {count} records were not received before the timeout")
         for message in consumer.consume(min(left, 10_000), 0.5):
             if message.error():
                 if message.error().retriable() or message.error().name() in ("_TRANSPORT", "UNKNOWN_TOPIC_OR_PART"):
                     continue
                 sys.exit(str(message.error()))
             output.write(b"%d %s\n" % (message.partition(), message.value()))
-            following[message.partition()] = message.offset() + 1
+            next_offsets[message.partition()] = message.offset() + 1
             left -= 1
     consumer.commit(
-        offsets=[TopicPartition(topic, partition, offset) for partition, offset in following.items()],
+        offsets=[TopicPartition(topic, partition, offset) for partition, offset in next_offsets.items()],
         asynchronous=False)
     consumer.close()
     output.flush()
 
 
 def copy(bootstrap, source, target, count, killed):
-    """Each batch is aborted first and then done again."""
+    """Copies records in transactions. Each batch is first aborted, then written again and committed."""
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": target})
     producer.init_transactions(DEADLINE_SECONDS)
     consumer = Consumer({
@@ -106,16 +106,16 @@ def copy(bootstrap, source, target, count, killed):
 
     def write(messages):
         producer.begin_transaction()
-        following = {}
+        next_offsets = {}
         for message in messages:
             producer.produce(target, message.value(), partition=message.partition())
-            following[message.partition()] = message.offset() + 1
-        offsets = [TopicPartition(source, partition, offset) for partition, offset in following.items()]
+            next_offsets[message.partition()] = message.offset() + 1
+        offsets = [TopicPartition(source, partition, offset) for partition, offset in next_offsets.items()]
         producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata(), DEADLINE_SECONDS)
 
     while copied < int(count) or killed == "true":
         if time.monotonic() > deadline:
-            sys.exit(f"copied {copied} of {count} records in time")
+            sys.exit(f"timed out after copying {copied} of {count} records")
         messages = consumer.consume(500, 0.5)
         errors = [message.error() for message in messages if message.error()]
         if errors:
@@ -136,9 +136,9 @@ def copy(bootstrap, source, target, count, killed):
 
 
 def logins(topic, file):
-    """Writes a record by each login of a file, and prints a line for each: `acknowledged`, or why it was not.
+    """Produces a record with each set of credentials in a file, and prints `acknowledged` or the error for each.
 
-    The last line is the release of librdkafka.
+    The last line is the librdkafka version.
     """
     with open(file) as listed:
         for login in json.load(listed):
@@ -166,11 +166,11 @@ def outcome(topic, login):
 
     producer = Producer(settings | {"error_cb": failed})
     producer.produce(topic, b"1", on_delivery=lambda error, _: outcomes.append(str(error or "acknowledged")))
-    deadline = time.monotonic() + LOGIN_SECONDS
+    deadline = time.monotonic() + AUTHENTICATION_TIMEOUT_SECONDS
     while not outcomes and time.monotonic() < deadline:
         producer.poll(0.1)
     producer.purge()
-    return outcomes[0] if outcomes else "nothing in time"
+    return outcomes[0] if outcomes else "timed out"
 
 
 if __name__ == "__main__":

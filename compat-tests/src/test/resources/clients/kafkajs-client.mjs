@@ -1,5 +1,5 @@
 // kafkajs: `produce <bootstrap> <topic> <codec> <folder>`, `consume <bootstrap> <topic> <group> <count>`,
-// `copy <bootstrap> <from> <to> <count> <whether to end in the middle of a transaction>` or `logins <topic> <file>`.
+// `copy <bootstrap> <from> <to> <count> <whether to exit in the middle of a transaction>` or `logins <topic> <file>`.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { promisify } from 'node:util'
@@ -10,7 +10,7 @@ const require = createRequire(`${process.env.CLIENTS}/`)
 const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = require('kafkajs')
 const lz4 = require('lz4-napi')
 
-// kafkajs brings gzip alone; the others are plugged in, as its documentation says.
+// kafkajs includes only gzip. The other codecs are registered as its documentation describes.
 CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy')
 CompressionCodecs[CompressionTypes.LZ4] = () => ({
   compress: encoder => lz4.compressFrame(encoder.buffer),
@@ -75,10 +75,10 @@ async function consume(groupId, count) {
   output.flush()
 }
 
-/** Each batch is aborted first and then done again. */
+/** Copies records in transactions. Each batch is first aborted, then written again and committed. */
 async function copy(to, count, killed) {
   const producer = kafka.producer({ transactionalId: to, idempotent: true, maxInFlightRequests: 1 })
-  // A member that was killed is waited for as long as its session lasts.
+  // A rebalance waits for a killed member until its session times out.
   const consumer = kafka.consumer({
     groupId: to,
     sessionTimeout: 6000,
@@ -129,7 +129,7 @@ async function copy(to, count, killed) {
   console.log(copied)
 }
 
-/** Writes a record by each login of a file, and prints a line for each: `acknowledged`, or why it was not. */
+/** Produces a record with each set of credentials in a file, and prints `acknowledged` or the error for each. */
 async function logins(topic, file) {
   for (const login of JSON.parse(readFileSync(file))) {
     console.log(`${login.name}: ${await outcome(topic, login)}`)

@@ -1,20 +1,20 @@
-// What the two node clients share: records come from files, one a partition, and go to standard output.
+// Shared by the two Node.js clients: reads records from one file per partition, and writes records to standard output.
 import { readdirSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 
-const RECORDS_A_REQUEST = 10_000
+const RECORDS_PER_REQUEST = 10_000
 
-/** Batches of { partition, value }, taking from each partition's file in turn. */
+/** Yields batches of { partition, value }, taking from each partition's file in turn. */
 export function* batches(folder) {
   const files = readdirSync(folder).sort()
   const lines = files.map(file => readFileSync(join(folder, file), 'latin1').trimEnd().split('\n'))
-  const longest = Math.max(...lines.map(of => of.length))
+  const longest = Math.max(...lines.map(file => file.length))
   let batch = []
   for (let line = 0; line < longest; line++) {
     for (let partition = 0; partition < lines.length; partition++) {
       if (line < lines[partition].length) batch.push({ partition, value: lines[partition][line] })
     }
-    if (batch.length >= RECORDS_A_REQUEST) {
+    if (batch.length >= RECORDS_PER_REQUEST) {
       yield batch
       batch = []
     }
@@ -22,7 +22,7 @@ export function* batches(folder) {
   if (batch.length > 0) yield batch
 }
 
-/** Collects lines and writes them in large pieces. */
+/** Collects lines and writes them in large chunks. */
 export class Output {
   #lines = []
 

@@ -20,12 +20,12 @@ const clients = ['orders', 'stranger'].map(id => ({
   response_types: []
 }))
 
-const ofNodes = generateKeyPairSync('rsa', { modulusLength: 2048 })
-writeFileSync(process.argv[3], ofNodes.privateKey.export({ type: 'pkcs8', format: 'pem' }))
+const nodeKeys = generateKeyPairSync('rsa', { modulusLength: 2048 })
+writeFileSync(process.argv[3], nodeKeys.privateKey.export({ type: 'pkcs8', format: 'pem' }))
 clients.push({
   client_id: 'nodes',
   token_endpoint_auth_method: 'private_key_jwt',
-  jwks: { keys: [ofNodes.publicKey.export({ format: 'jwk' })] },
+  jwks: { keys: [nodeKeys.publicKey.export({ format: 'jwk' })] },
   grant_types: ['client_credentials'],
   redirect_uris: [],
   response_types: []

@@ -57,7 +57,7 @@ async function consume(groupId, count) {
   output.flush()
 }
 
-/** Writes a record by each login of a file, and prints a line for each: `acknowledged`, or why it was not. */
+/** Produces a record with each set of credentials in a file, and prints `acknowledged` or the error for each. */
 async function logins(topic, file) {
   for (const login of JSON.parse(readFileSync(file))) {
     console.log(`${login.name}: ${await outcome(topic, login)}`)
@@ -83,7 +83,7 @@ async function outcome(topic, { bootstrap, ca, own, mechanism, user, password })
   }
 }
 
-/** The client wraps what the broker has said several times. */
+/** Joins the messages of an error and its causes, because the client wraps the broker's error several times. */
 function reasons(error) {
   return [
     error.serverErrorMessage ?? error.message,

@@ -1,6 +1,6 @@
 /*
- * Makes directories slow, or stalls them, for a process that has this library in LD_PRELOAD. See DiskFaults.java, which
- * compiles it and writes the table of faults. Needs Linux and glibc.
+ * Delays or stalls I/O in given directories for a process that has this library in LD_PRELOAD. See DiskFaults.java, which
+ * compiles it and writes the fault table. Requires Linux and glibc.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -19,9 +19,9 @@
 
 enum operation { WRITE, FLUSH };
 
-/* A row of the table. DIRECTORIES and ROW_BYTES are defined by the compiler's command line. */
+/* A row of the table. DIRECTORIES and ROW_BYTES are defined on the compiler's command line. */
 struct directory {
-    volatile int32_t delay_ms[2]; /* By operation. Negative: the operation blocks until the value changes. */
+    volatile int32_t delay_ms[2]; /* Indexed by operation. If negative, the operation blocks until the value changes. */
     char path[ROW_BYTES - 2 * sizeof(int32_t)];
 };
 
