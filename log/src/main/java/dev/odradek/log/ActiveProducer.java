@@ -1,10 +1,10 @@
 package dev.odradek.log;
 
-/// A producer as DescribeProducers shows it.
+/// The state of a producer, as reported by DescribeProducers.
 ///
-/// @param lastSequence -1 when it has written nothing in this epoch
-/// @param coordinatorEpoch -1 when it had no transaction yet
-/// @param transactionFirstOffset -1 when no transaction is open
+/// @param lastSequence -1 if the producer has written nothing in this epoch
+/// @param coordinatorEpoch -1 if the producer has not had a transaction yet
+/// @param transactionFirstOffset -1 if no transaction is open
 public record ActiveProducer(
         long producerId,
         short epoch,

@@ -9,7 +9,7 @@ import dev.odradek.wire.record.RecordBatchView;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// Batches on their way into the log, and what has to be known of them.
+/// The batches of one append, with their offset range, timestamps and validation result.
 final class Append {
     private final AppendOrigin origin;
     private final BatchScanner scanner = new BatchScanner();
@@ -26,7 +26,7 @@ final class Append {
         this.origin = origin;
     }
 
-    /// Gives the batches the offsets from `nextOffset` on, in place.
+    /// Assigns offsets starting at `nextOffset`, and the leader epoch, to the batches in place.
     void assign(long nextOffset, int leaderEpoch) {
         long offset = nextOffset;
         scanner.over(records);
@@ -38,13 +38,13 @@ final class Append {
             offset = batch.nextOffset();
         }
         if (scanner.end() != BatchScanner.End.COMPLETE) {
-            reject(ErrorCode.CORRUPT_MESSAGE, "no whole batch at byte " + scanner.position());
+            reject(ErrorCode.CORRUPT_MESSAGE, "incomplete or malformed batch at byte " + scanner.position());
         }
     }
 
-    /// Takes the batches with the offsets that they have.
+    /// Accepts the batches with their existing offsets.
     ///
-    /// @param nextOffset they must not begin before
+    /// @param nextOffset the lowest offset at which the first batch may start
     void take(long nextOffset) {
         scanner.over(records);
         while (scanner.next()) {
@@ -57,13 +57,13 @@ final class Append {
             if (!follows) {
                 reject(
                         ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "offset " + batch.baseOffset() + " where " + (previous + 1) + " is next");
+                        "out-of-order batch at offset " + batch.baseOffset() + ", expected at least " + (previous + 1));
                 return;
             }
             note(batch);
         }
         if (scanner.end() == BatchScanner.End.MALFORMED) {
-            reject(ErrorCode.CORRUPT_MESSAGE, "no batch at byte " + scanner.position());
+            reject(ErrorCode.CORRUPT_MESSAGE, "malformed batch at byte " + scanner.position());
         } else if (scanner.end() == BatchScanner.End.CUT_OFF) {
             records =
                     records.slice(
@@ -71,16 +71,16 @@ final class Append {
         }
     }
 
-    /// Checks the CRCs.
+    /// Verifies the CRC of each batch.
     ///
-    /// @return null when they are right
+    /// @return the rejection, or null if all CRCs match
     AppendOutcome.@Nullable Rejected checkSound() {
         scanner.over(records);
         while (scanner.next()) {
             if (!scanner.batch().isCrcValid()) {
                 return new AppendOutcome.Rejected(
                         ErrorCode.CORRUPT_MESSAGE,
-                        "wrong CRC in the batch at offset " + scanner.batch().baseOffset());
+                        "CRC mismatch in the batch at offset " + scanner.batch().baseOffset());
             }
         }
         return null;
@@ -91,8 +91,8 @@ final class Append {
             firstOffset =
                     batch.magic() == BatchLayout.MAGIC
                             ? batch.baseOffset()
-                            // The first offset of an older batch is behind decompression; no batch
-                            // spans more than this.
+                            // Finding the first offset of a legacy batch requires decompression, so
+                            // use a lower bound: no batch spans more offsets than this.
                             : Math.max(0, batch.lastOffset() - Integer.MAX_VALUE);
         }
         lastOffset = batch.lastOffset();
@@ -107,15 +107,15 @@ final class Append {
         rejection = new AppendOutcome.Rejected(error, detail);
     }
 
-    /// @return why they cannot be appended; null when they can
+    /// Returns the reason why the batches cannot be appended, or null if they can.
     AppendOutcome.@Nullable Rejected rejection(int segmentBytes) {
-        // What the leader took, be it under other settings, its followers take, too.
+        // A follower accepts everything that the leader accepted, even if their settings differ.
         if (rejection == null
                 && origin != AppendOrigin.REPLICATION
                 && records.readableBytes() > segmentBytes) {
             reject(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
-                    records.readableBytes() + " bytes, segment.bytes is " + segmentBytes);
+                    "append of " + records.readableBytes() + " bytes exceeds segment.bytes of " + segmentBytes);
         }
         return rejection;
     }

@@ -2,18 +2,19 @@ package dev.odradek.log;
 
 import dev.odradek.wire.ErrorCode;
 
-/// What became of an append.
+/// The result of an append.
 public sealed interface AppendOutcome {
-    /// It is in the log, at the offsets `[baseOffset, lastOffset]`.
+    /// The records were appended at the offsets `[baseOffset, lastOffset]`.
     ///
-    /// @param logAppendTimeMs the timestamp that the broker gave; -1 when the producer's count
+    /// @param logAppendTimeMs the timestamp assigned by the broker, or -1 if the producer's
+    ///   timestamps apply
     record Appended(long baseOffset, long lastOffset, long logAppendTimeMs, long logStartOffset)
             implements AppendOutcome {}
 
-    /// It was in the log before, at the offsets `[baseOffset, lastOffset]`: a retry.
+    /// The append is a retry: the records are already at the offsets `[baseOffset, lastOffset]`.
     record Duplicate(long baseOffset, long lastOffset, long timestampMs, long logStartOffset)
             implements AppendOutcome {}
 
-    /// It is not in the log, and nothing has changed.
+    /// The records were rejected and the log is unchanged.
     record Rejected(ErrorCode error, String detail) implements AppendOutcome {}
 }

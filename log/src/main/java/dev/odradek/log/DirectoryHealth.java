@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How a log directory fares, as all logs in it see it at once.
+/// The health of a log directory, shared by all logs in it.
 ///
 /// ```
-///            no room for an append                an append succeeded
-///   SOUND ---------------------------> FULL ---------------------------> SOUND
-///     |                                  |  meanwhile one append in 100 ms may try
-///     |  a write, read or flush failed   |
-///     +------------> FAILED <------------+  for the life of this process
+///              no space for an append               an append succeeded
+///   HEALTHY ---------------------------> FULL ---------------------------> HEALTHY
+///     |                                    |  one append is attempted per 100 ms
+///     |  a write, read or flush failed     |
+///     +------------> FAILED <--------------+  until this process exits
 /// ```
 ///
-/// In any of these states it may also be stalled, which ends when the disk responds again.
+/// In any of these states the directory may also be stalled, until the disk responds again.
 ///
 /// Threads: any.
 public final class DirectoryHealth {
@@ -38,7 +38,7 @@ public final class DirectoryHealth {
     private final Path path;
     private final Path marked;
     private final DiskActivity activity;
-    // For the mark's file; a leaf.
+    // Guards the page cache mark file. Leaf lock.
     private final Object markLock = new Object();
     private boolean distrusted;
     private volatile @Nullable String failure;
@@ -53,7 +53,7 @@ public final class DirectoryHealth {
         this(clock, disk, path, path);
     }
 
-    /// @param marked where the next start finds what to think of the page cache
+    /// @param marked the directory of the page cache mark, which the next startup reads
     DirectoryHealth(Clock clock, Disk disk, Path path, Path marked) {
         this.clock = clock;
         this.fullWarnings = RateLimitedLog.perInterval(log, clock, 1, WARNING_INTERVAL_MS);
@@ -63,23 +63,25 @@ public final class DirectoryHealth {
         this.activity = disk.activity(path);
     }
 
-    /// Why nothing in the directory may be appended or acknowledged; null when it has not failed.
+    /// Returns the reason why the directory failed, or null if it has not. Nothing in a failed
+    /// directory may be appended or acknowledged.
     public @Nullable String failure() {
         return failure;
     }
 
-    /// Whether a call in the directory has been blocked for several seconds. One volatile read.
+    /// Whether an I/O call in the directory has been blocked for several seconds. Costs one
+    /// volatile read.
     public boolean isStalled() {
         return activity.stall() != null;
     }
 
-    /// The calls in flight in the directory, and its stall if there is one.
+    /// Returns the I/O calls in flight in the directory, and its stall, if any.
     public DiskActivity activity() {
         return activity;
     }
 
-    /// From now on `listener` is told when the directory fails, at once when it has; by whoever met
-    /// the failure, with any locks held.
+    /// Sets the listener to notify when the directory fails, immediately if it has already failed.
+    /// The listener runs on the thread that hit the failure, which may hold any locks.
     public void onFailure(Consumer<String> listener) {
         synchronized (this) {
             onFailure = listener;
@@ -87,20 +89,20 @@ public final class DirectoryHealth {
         notifyListener();
     }
 
-    /// Fails the directory after an I/O error. The first reason counts.
+    /// Marks the directory as failed after an I/O error. Only the first reason is kept.
     public void failed(String reason) {
         if (recordFailure(reason)) {
-            // First, because the listener may end the process.
+            // Write the mark first, because the listener may halt the process.
             distrustPageCache();
             notifyListener();
         }
     }
 
-    /// Fails the directory without touching it. The caller has [#distrustPageCache] called where it
-    /// may block.
+    /// Marks the directory as failed without doing I/O in it. The caller must arrange for
+    /// [#distrustPageCache] to run on a thread that may block.
     public void failStalled(String reason) {
         recordFailure(reason);
-        // Also after an earlier error, whose thread may be blocked in writing the mark.
+        // Notify even after an earlier error, because that thread may be blocked writing the mark.
         notifyListener();
     }
 
@@ -112,9 +114,7 @@ public final class DirectoryHealth {
             failure = reason;
         }
         log.error(
-                "Log directory {} has failed, nothing more is written there until a restart: {}",
-                path,
-                reason);
+                "Log directory {} failed and accepts no more writes until the node is" + " restarted: {}", path, reason);
         return true;
     }
 
@@ -133,7 +133,8 @@ public final class DirectoryHealth {
         listener.accept(reason);
     }
 
-    /// Makes the next start check everything that was not flushed. Writes to the directory, once.
+    /// Makes the next startup verify all unflushed data. Writes to the directory on the first call
+    /// only.
     public void distrustPageCache() {
         synchronized (markLock) {
             if (distrusted) {
@@ -143,15 +144,16 @@ public final class DirectoryHealth {
             try {
                 PageCacheMark.writesFailed(disk, marked);
             } catch (IOException e) {
-                log.warn("{} cannot be told of this for the next start: {}", marked, e.toString());
+                log.warn("Could not record the write failure in {} for the next startup: {}", marked, e.toString());
             }
         }
     }
 
-    /// Leaves word for the next start, in case that this process dies and the kernel does not. Not
-    /// once the directory has failed, which the next start is to know.
+    /// Writes the page cache mark, which the next startup uses if this process dies while the
+    /// kernel keeps running. Does nothing once the directory has failed, so that the next startup
+    /// sees the failure.
     ///
-    /// @param allFlushed whether everything is on the device, and nothing more will be written
+    /// @param allFlushed whether all data has been flushed and nothing more will be written
     public void markPageCache(boolean allFlushed) {
         synchronized (markLock) {
             if (failure != null) {
@@ -164,12 +166,12 @@ public final class DirectoryHealth {
                     PageCacheMark.write(disk, marked);
                 }
             } catch (IOException e) {
-                log.warn("After a crash all of {} will be checked: {}", path, e.toString());
+                log.warn("Could not write the page cache mark of {}; all unflushed data will be" + " verified after a crash: {}", path, e.toString());
             }
         }
     }
 
-    /// Whether an append may be tried.
+    /// Whether an append may be attempted.
     boolean mayHaveRoom() {
         if (!full) {
             return true;
@@ -179,22 +181,21 @@ public final class DirectoryHealth {
         return nowMs >= next && retryAtMs.compareAndSet(next, nowMs + RETRY_MS);
     }
 
-    /// There was no room for something.
+    /// Records that an operation failed because the disk is full.
     synchronized void isFull(String what) {
         long nowMs = clock.monotonicMs();
         retryAtMs.set(nowMs + RETRY_MS);
         full = true;
         lacksSpace = true;
         fullWarnings.warn(() ->
-                ("Log directory %s is full: appends are refused until there is space, which is"
-                                + " noticed without a restart; reads go on (%s)")
+                ("Log directory %s is full (%s). Appends are rejected until space is" + " freed; no restart is needed, and reads continue")
                         .formatted(path, what));
     }
 
-    /// Whether there was no room for something, and less than a hundredth of the file system has
-    /// become free since: that a small append succeeds does not mean that the next one does.
+    /// Whether the disk has been full and less than 1% of the file system has become free since.
+    /// One small successful append does not mean that the next will succeed.
     ///
-    /// @param space measures the file system; called only after there was no room
+    /// @param space measures the file system; called only after the disk has been full
     public boolean lacksSpace(Supplier<DiskSpace> space) {
         if (lacksSpace) {
             DiskSpace now = space.get();
@@ -203,11 +204,11 @@ public final class DirectoryHealth {
         return lacksSpace;
     }
 
-    /// Something was appended.
+    /// Records that an append succeeded.
     void hasRoom() {
         if (full) {
             full = false;
-            log.info("Log directory {} takes appends again", path);
+            log.info("Log directory {} has free space and accepts appends again", path);
         }
     }
 }

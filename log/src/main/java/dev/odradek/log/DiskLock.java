@@ -4,12 +4,12 @@ import dev.odradek.base.task.LoopGuard;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A lock of a log that is held during I/O. The owner of an event loop may only try it.
-@SuppressWarnings("serial") // never serialized
+/// A log lock that is held during I/O. The owner of an event loop may only call `tryLock`.
+@SuppressWarnings("serial") // Never serialized.
 final class DiskLock extends ReentrantLock {
     private final Path directory;
 
-    /// @param directory of the log
+    /// @param directory the partition directory
     DiskLock(Path directory) {
         this.directory = directory;
     }

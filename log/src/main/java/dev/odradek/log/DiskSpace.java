@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-/// The size and the free space of a file system; both -1 when they are not known.
+/// The total and usable bytes of a file system. Both are -1 if unknown.
 public record DiskSpace(long totalBytes, long usableBytes) {
     public static final DiskSpace UNKNOWN = new DiskSpace(-1, -1);
 

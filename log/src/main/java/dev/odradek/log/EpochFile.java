@@ -6,37 +6,37 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps `leader-epoch-checkpoint` in step with the epochs in memory, as far as it must be: a node
-/// that leads many partitions has a new epoch for each of them at every start.
+/// Writes `leader-epoch-checkpoint` from the epochs in memory, but only when necessary, because a
+/// node that leads many partitions gets a new epoch for each of them at every startup.
 ///
-/// Opening a log after a crash reads the epochs of the records after the recovery point from the
-/// batches. So the file must hold an epoch before the recovery point passes its first record. An
-/// epoch without any record is no loss: opening the log would forget it, and so would Kafka.
+/// Recovery after a crash rebuilds the epochs after the recovery point from the batches, so an
+/// epoch must be in the file before the recovery point passes its first record. Losing an epoch
+/// without records is harmless: opening the log drops it anyway, as Kafka does.
 final class EpochFile {
     private final LogState state;
-    // What the file holds; null when that is not known.
+    // The content of the file, or null if unknown.
     private volatile @Nullable List<EpochEntry> written;
     private @Nullable List<EpochEntry> staged;
     private boolean closed;
 
-    /// @param state whose epochs the file holds
+    /// @param state the state of a log whose epochs match the file
     EpochFile(LogState state) {
         this.state = state;
         this.written = state.epochs.entries();
     }
 
     private List<EpochEntry> worthKeeping() {
-        // In this order: an epoch begins before the log's end passes its first record.
+        // Read the epochs first: an epoch starts before the log end offset passes its first record.
         var epochs = state.epochs;
         return epochs.truncateFromEnd(state.end.offset()).entries();
     }
 
-    /// Whether the file lacks epochs of records that there are, or holds others.
+    /// Whether the file differs from the epochs of the records in the log.
     boolean isDue() {
         return !worthKeeping().equals(written);
     }
 
-    /// Writes the epochs of the records that there are, durably, if that [#isDue].
+    /// Durably writes the epochs of the records in the log, if [#isDue].
     synchronized void write() throws IOException {
         if (!closed && isDue()) {
             List<EpochEntry> entries = worthKeeping();
@@ -47,10 +47,10 @@ final class EpochFile {
         }
     }
 
-    /// As the first half of [#write], forcing nothing: once what this has written is durable,
-    /// [#commit] is to follow.
+    /// Performs the first half of [#write], without an fsync. Call [#commit] once the staged file
+    /// is durable.
     ///
-    /// @return false when there is nothing to write
+    /// @return false if there is nothing to write
     synchronized boolean stage() throws IOException {
         if (closed || !isDue()) {
             return false;
@@ -62,9 +62,10 @@ final class EpochFile {
         return true;
     }
 
-    /// Puts what was staged in the file's place. It is durable once the directory is.
+    /// Replaces the checkpoint with the staged file. The change is durable once the directory is
+    /// synced.
     ///
-    /// @return false when there is nothing staged
+    /// @return false if nothing is staged
     synchronized boolean commit() throws IOException {
         List<EpochEntry> entries = staged;
         if (closed || entries == null) {
@@ -77,7 +78,7 @@ final class EpochFile {
         return true;
     }
 
-    /// Never writes again.
+    /// Disables all further writes.
     synchronized void close() {
         closed = true;
     }

@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-/// When an append begins a flush that it waits for.
+/// The thresholds at which an append starts a flush and waits for it.
 ///
 /// @param messages `flush.messages`
 /// @param ms `flush.ms`

@@ -6,7 +6,8 @@ import dev.odradek.wire.record.LegacyRecord;
 import dev.odradek.wire.record.RecordBatchView;
 import org.jspecify.annotations.Nullable;
 
-/// Finds records by timestamp in batches of the older formats, which only old directories hold.
+/// Finds records by timestamp in batches of the legacy message formats (v0 and v1), which only old
+/// log directories contain.
 final class LegacyTimestamps {
     private static final long DECOMPRESSED_BYTES_MAX = Integer.MAX_VALUE;
 

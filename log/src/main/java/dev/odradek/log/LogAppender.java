@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The end of a log where it grows: appends and rolls. Every call is made under the log's lock.
+/// Appends to a log and rolls its segments. Every call must hold the log's lock.
 ///
-/// Nothing here forces a file or a directory: [LogFlush] does that on a worker.
+/// This class never syncs a file or a directory; [LogFlush] does that on a worker thread.
 final class LogAppender {
     private static final Logger log = LoggerFactory.getLogger(LogAppender.class);
 
@@ -43,9 +43,9 @@ final class LogAppender {
         return tornTail;
     }
 
-    /// Appends batches whose offsets and epochs are in place.
+    /// Appends batches whose offsets and leader epochs are already assigned.
     ///
-    /// @param guard shown with the first batch of a transaction
+    /// @param guard the verification guard for the first batch of a transaction
     AppendOutcome append(Append append, VerificationGuard guard, int transactionVersion)
             throws IOException {
         AppendOutcome.Rejected rejected = append.rejection(state.config.segments().segmentBytes());
@@ -103,8 +103,8 @@ final class LogAppender {
         return full ? rollTo(append.firstOffset()) : active;
     }
 
-    /// Writes the records, with room for what is to be said of the transactions that they abort:
-    /// from here on nothing may fail for want of space.
+    /// Writes the records after reserving transaction index space for the transactions that they
+    /// abort, so that no later step can fail on a full disk.
     private void write(Segment segment, Append append, int abortedCount) throws IOException {
         try {
             segment.transactionIndex().reserve(abortedCount);
@@ -120,8 +120,8 @@ final class LogAppender {
         }
     }
 
-    /// A failure is reported, but does not fail the append, whose records are in the log. The
-    /// entries stay in the heap until the next append.
+    /// Writes the pending index blocks. A failure is reported but does not fail the append, whose
+    /// records are already in the log; the entries stay on the heap until the next append.
     private void writeIndexBlocks(Segment segment) {
         try {
             segment.indexes().writeBlocks();
@@ -146,15 +146,15 @@ final class LogAppender {
         }
     }
 
-    /// Starts a new segment at `expectedOffset`, or at the log's end if that is behind it; an empty
-    /// one there is kept.
+    /// Rolls a new segment at `expectedOffset` or the log end offset, whichever is greater. An
+    /// empty active segment with that base offset is reused.
     Segment rollTo(long expectedOffset) throws IOException {
         End end = state.end;
         long baseOffset = Math.max(expectedOffset, end.offset());
         if (end.segment().sizeBytes() == 0 && end.segment().baseOffset() == baseOffset) {
             return end.segment();
         }
-        // A full disk must leave the old segment as it is: what may fail comes first.
+        // The steps that may fail come first, so that a full disk leaves the old segment unchanged.
         tornTail.cut();
         end.segment().file().ensureCreated();
         end.segment().writeForClose();
@@ -167,7 +167,7 @@ final class LogAppender {
         return segment;
     }
 
-    /// Without its snapshot a segment costs a recovery more to read, and nothing else.
+    /// Writes a producer state snapshot. A missing snapshot only makes recovery read more data.
     private @Nullable Path snapshot() throws IOException {
         try {
             return producers.snapshot(false);
@@ -175,12 +175,12 @@ final class LogAppender {
             if (!DiskTrouble.of(e).passes()) {
                 throw e;
             }
-            log.warn("No snapshot of the producers in {}: {}", state.directory, e.toString());
+            log.warn("Could not write a producer state snapshot in {}, continuing without it: {}", state.directory, e.toString());
             return null;
         }
     }
 
-    /// Makes an empty segment that is not part of the log yet.
+    /// Creates an empty segment that is not yet part of the log.
     Segment newSegment(long baseOffset) throws IOException {
         SegmentConfig config = state.config.segments();
         var segment =
@@ -193,7 +193,7 @@ final class LogAppender {
         try {
             segment.file().create();
         } catch (IOException e) {
-            // It must not lie between segments that come later.
+            // Delete the file, so that it does not end up between later segments.
             try {
                 environment.disk().delete(segment.logFile());
             } catch (IOException deleteFailure) {

@@ -15,18 +15,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A log as the cleaner sees it, and the swap of its segments:
+/// The cleaner's view of a log. Replaces segments in the following crash-safe steps:
 ///
-/// | step | on the device before the next | a crash here leaves |
+/// | step | durable before the next step | result of a crash |
 /// | --- | --- | --- |
-/// | write the new segment as `.cleaned` | content and names | the old ones: `.cleaned` is deleted |
-/// | rename its files to `.swap` | names | the old ones while one is `.cleaned`, else the new one |
-/// | rename the old ones to `.deleted` | names | the new one: what it replaces goes, then it is renamed |
-/// | rename the new one's files | names | the new one |
+/// | write the new segment as `.cleaned` | content and names | old segments; `.cleaned` is deleted |
+/// | rename its files to `.swap` | names | old segments if any file is still `.cleaned`, else the new one |
+/// | rename the old segments to `.deleted` | names | new segment; the old ones are deleted, then it is renamed |
+/// | drop the `.swap` suffix | names | new segment |
 ///
 /// Source of the names: Kafka 4.3.1 LocalLog.replaceSegments.
 final class LogCompaction implements CleanableLog {
-    /// Batches are taken in up to half of this, so that each of them can be cleaned.
+    /// The cleaner's decompression limit as a multiple of the limit for appends, so that every
+    /// accepted batch can be cleaned.
     private static final long DECOMPRESSED_FACTOR = 2;
 
     private final LogState state;
@@ -140,7 +141,7 @@ final class LogCompaction implements CleanableLog {
         }
     }
 
-    /// From when this succeeds the new segment counts.
+    /// Renames the cleaned segment to `.swap`. Once this succeeds, the replacement is committed.
     private void makeSwap(Segment cleaned) throws IOException {
         try {
             cleaned.file().changeSuffix(Suffix.SWAP);
@@ -150,7 +151,7 @@ final class LogCompaction implements CleanableLog {
                 cleaned.file().deleteUnused();
                 disk.syncDirectory(state.directory);
             } catch (IOException undoFailure) {
-                // The next start may swap it in: nothing may be written until then.
+                // The next startup may complete the swap, so nothing may be written until then.
                 e.addSuppressed(undoFailure);
                 state.health.failedHalfway("swap of " + cleaned.logFile(), e);
             }
@@ -158,8 +159,8 @@ final class LogCompaction implements CleanableLog {
         }
     }
 
-    /// The log's lock is held while files change their names, since readers who miss one wait for
-    /// it; not while that is made durable.
+    /// Swaps the segments. The log's lock is held during the renames, because a reader that misses
+    /// a file waits on the lock, but not during the directory syncs.
     private void swap(Segment cleaned, List<Segment> replaced) throws IOException {
         var removed = new RemovedSegments(state);
         state.lock.lock();

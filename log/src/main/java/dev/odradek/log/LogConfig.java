@@ -4,12 +4,12 @@ import dev.odradek.log.compact.CompactionConfig;
 import dev.odradek.log.retain.RetentionConfig;
 import dev.odradek.log.segment.SegmentConfig;
 
-/// The settings of a topic that its logs act on, in Kafka's units, by those who act on them. For
-/// `messages` and `replicas` that is not the log itself: whoever checks batches before the append,
-/// or leads the partition, reads them here. Source: Kafka 4.3.1 LogConfig.
+/// The topic configs that apply to a log, in Kafka's units, grouped by the component that uses
+/// them. The log itself does not use `messages` and `replicas`: batch validation and the partition
+/// leader read them from here. Source: Kafka 4.3.1 LogConfig.
 ///
-/// @param segments those of a compacted topic roll early enough for its records to be compacted in
-///   time, whatever `segment.ms` says
+/// @param segments for a compacted topic, the roll time is capped at the maximum compaction lag,
+///   regardless of `segment.ms`
 public record LogConfig(
         SegmentConfig segments,
         RetentionConfig retention,

@@ -7,10 +7,10 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.log.producer.ProducerSettings;
 import java.util.random.RandomGenerator;
 
-/// What logs are given of the outside.
+/// The external dependencies of a log.
 ///
-/// @param random for jitter and unique names; may be used by several threads
-/// @param flushes how long the device takes to have what was written
+/// @param random the source of jitter and unique names; may be used by several threads
+/// @param flushes records flush latency
 public record LogEnvironment(
         Clock clock,
         HandleCache handles,
@@ -27,7 +27,7 @@ public record LogEnvironment(
         this(clock, handles, scheduler, random, producers, new Timer(clock));
     }
 
-    /// The same environment with other workers.
+    /// Returns a copy that uses the given scheduler.
     public LogEnvironment with(LogScheduler workers) {
         return new LogEnvironment(clock, handles, workers, random, producers, flushes);
     }

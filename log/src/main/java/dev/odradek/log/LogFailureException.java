@@ -3,8 +3,8 @@ package dev.odradek.log;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The disk failed under a log. After a failed append the log takes no more of them until it is
-/// loaded again; reads go on as far as they can.
+/// Thrown when a disk operation on a log fails. After a failed append the log rejects further
+/// appends until it is reloaded; reads continue where possible.
 public final class LogFailureException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class LogFailureException extends RuntimeException {
         this.directory = directory;
     }
 
-    /// The partition's directory, or the log directory, that failed.
+    /// Returns the partition directory or log directory that failed.
     public Path directory() {
         return directory;
     }

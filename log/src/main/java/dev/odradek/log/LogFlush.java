@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a log durable and knows how far it is. Files are forced without the log's lock, so that
-/// appends go on meanwhile; one flush at a time, and one serves all that have come before it began.
+/// Flushes a log and tracks its recovery point. Files are synced without the log's lock, so appends
+/// continue meanwhile. One flush runs at a time and covers all requests made before it started.
 ///
-/// Of an active segment only the records are forced: after a crash its indexes are built again,
-/// since the segment that holds the checkpointed offset is never trusted. A roll forces nothing, so
-/// [#checkpointOffset] stays inside a segment until a flush has forced its indexes, too.
+/// For the active segment only the records are synced: recovery rebuilds its indexes, because the
+/// segment that contains the checkpointed offset is never trusted. A roll syncs nothing, so
+/// [#checkpointOffset] stays inside a segment until a flush has also synced its indexes.
 final class LogFlush {
     private static final long NO_NAME = -1;
 
@@ -30,38 +30,40 @@ final class LogFlush {
     private final Disk disk;
     private final LogScheduler scheduler;
     private final ReentrantLock flushLock = new ReentrantLock();
-    // What is below it an earlier process has written.
+    // The log end offset at load time. Records below this offset were written by an earlier
+    // process.
     private volatile long foundEndOffset;
     private volatile boolean ofEarlierProcess;
     private volatile long recoveryPoint;
     private volatile long checkpointOffset;
     private volatile long flushedAtMs;
     private boolean closed;
-    // Once a force has failed no later one says anything: the kernel takes what it could not write
-    // for written.
+    // After an fsync has failed, later ones prove nothing: the kernel marks the pages that it could
+    // not write as clean.
     private volatile boolean failed;
-    // What was appended below it may not count as committed before it is durable; never less than
-    // what was once owed, except after a truncation.
+    // Records below this offset must be durable before they count as committed. Decreases only on
+    // truncation.
     private volatile long owed;
-    // Whether a flush of what is owed is on its way; guarded by the log's lock.
+    // Whether a required flush is in flight. Guarded by the log's lock.
     private boolean settling;
     private volatile @Nullable Runnable onSettled;
-    // Whether somebody was told that there is something to flush; guarded by the log's lock.
+    // Whether the scheduler has been notified of unflushed data. Guarded by the log's lock.
     private boolean announced;
-    // Base offset of the newest segment whose name is durable, and `state.truncations` when it
-    // became so: after a truncation there may be another segment of the same name.
+    // The base offset of the newest segment whose directory entry is durable, and
+    // `state.truncations` at that time, because a truncation may create another segment with the
+    // same name.
     private volatile long newestDurableName = NO_NAME;
     private volatile int truncationsBeforeIt;
-    // Whether the directory, what binds it to its topic, and their names are durable: nothing else
-    // is of use to anybody before.
+    // Whether the partition directory, its `partition.metadata` and their directory entries are
+    // durable. Until then, no other flushed data is usable.
     private volatile boolean rooted;
     // Set while retention has renamed segments and has not synced the directory yet.
     private volatile boolean hasUnsyncedRemovals;
-    // The end of the log when the last flush began; guarded by the log's lock.
+    // The end position of the log when the last flush started. Guarded by the log's lock.
     private long begunBaseOffset;
     private int begunPosition;
 
-    /// @param log whose state and epochs the others are
+    /// @param log the log that owns `state` and `epochFile`
     LogFlush(PartitionLog log, LogState state, EpochFile epochFile, RecoveredLog recovered) {
         this.log = log;
         this.state = state;
@@ -89,12 +91,13 @@ final class LogFlush {
         return checkpointOffset;
     }
 
-    /// Keeps a flushed offset inside the active segment, even if the next segment begins there.
+    /// Keeps a flushed offset inside the active segment, even if the next segment starts at that
+    /// offset.
     private static long heldBack(long flushedOffset, long activeBaseOffset) {
         return flushedOffset > activeBaseOffset ? flushedOffset - 1 : flushedOffset;
     }
 
-    /// Whether there is nothing that a flush has to make durable.
+    /// Whether there is nothing left to flush.
     boolean isDone() {
         return isFlushed(state.end.offset());
     }
@@ -106,39 +109,38 @@ final class LogFlush {
                 && Math.min(offset, state.end.segment().baseOffset()) <= checkpointOffset;
     }
 
-    /// The log was there when this process began.
+    /// Records that the log existed before this process started.
     void ofEarlierProcess() {
         ofEarlierProcess = true;
     }
 
-    /// Whether an earlier process has written some of what a flush has to make durable: records, or
-    /// what binds the directory to its topic.
+    /// Whether some unflushed data, either records or `partition.metadata`, was written by an
+    /// earlier process.
     boolean holdsUnflushedOfEarlier() {
         return ofEarlierProcess
                 && (recoveryPoint < Math.min(foundEndOffset, state.end.offset())
                         || (!rooted && recoveryPoint == 0));
     }
 
-    /// From now on `listener` is called after each flush of what was owed, done or failed, with no
-    /// lock held.
+    /// Sets the listener to call, with no lock held, after each required flush succeeds or fails.
     void onSettled(Runnable listener) {
         onSettled = listener;
     }
 
-    /// The offset up to which records may count as committed: the log's end, unless some of them
-    /// wait for a flush.
+    /// Returns the offset up to which records may count as committed: the log end offset, unless
+    /// records are waiting for a required flush.
     long settledOffset() {
         long end = state.end.offset();
         return owed > recoveryPoint ? Math.min(recoveryPoint, end) : end;
     }
 
-    /// Whether the records below `endOffset` wait for a flush.
+    /// Whether the records below `endOffset` are waiting for a required flush.
     boolean owes(long endOffset) {
         return endOffset <= owed && endOffset > recoveryPoint;
     }
 
-    /// The log has something new: whoever flushes in the background is told, and where the topic's
-    /// settings ask for a flush, it begins. The caller holds the log's lock.
+    /// Notifies the background flusher of an append, and starts a required flush if one is due. The
+    /// caller holds the log's lock.
     void appended() {
         if (!announced) {
             announced = true;
@@ -149,8 +151,8 @@ final class LogFlush {
         }
     }
 
-    /// Whether the background flush that this log was announced for is needed. If it is not, the
-    /// next append announces the log again. The caller holds the log's lock.
+    /// Whether the background flush scheduled for this log is still needed. If not, the next append
+    /// notifies the scheduler again. The caller holds the log's lock.
     boolean needsBackgroundFlush() {
         boolean isCovered = isDone() || (settling && owes(state.end.offset()));
         if (isCovered) {
@@ -159,8 +161,8 @@ final class LogFlush {
         return !isCovered;
     }
 
-    /// About how many bytes were appended since the last flush began. The caller holds the log's
-    /// lock.
+    /// Returns the approximate number of bytes appended since the last flush started. The caller
+    /// holds the log's lock.
     long unflushedBytes() {
         SegmentList segments = state.segments;
         int first = segments.floor(begunBaseOffset);
@@ -176,8 +178,8 @@ final class LogFlush {
         begunPosition = state.end.position();
     }
 
-    /// While this is set, every flush syncs the directory. A removed segment that was never flushed
-    /// could otherwise come back damaged, and recovery would cut the log off before newer records.
+    /// Sets whether every flush must sync the directory. Otherwise a deleted segment that was never
+    /// flushed could reappear corrupt after a crash, and recovery would truncate the newer records.
     void unsyncedRemovals(boolean exist) {
         hasUnsyncedRemovals = exist;
     }
@@ -188,14 +190,16 @@ final class LogFlush {
                 || scheduler.isBehind();
     }
 
-    /// Whether the last flush is `flush.ms` ago. The clock is asked only where that is set.
+    /// Whether `flush.ms` has elapsed since the last flush. Reads the clock only if `flush.ms` is
+    /// set.
     boolean isOld() {
         long flushMs = state.config.flush().ms();
         return flushMs < Long.MAX_VALUE
                 && state.environment.clock().monotonicMs() - flushedAtMs >= flushMs;
     }
 
-    /// Everything that is appended by now must be durable before it counts: flushes soon.
+    /// Schedules a flush, which everything appended so far must wait for before it counts as
+    /// committed.
     private void owe() {
         owed = state.end.offset();
         if (!settling) {
@@ -243,15 +247,15 @@ final class LogFlush {
         }
     }
 
-    /// Makes everything below `offset` durable. A caller that holds the log's lock keeps appends
-    /// waiting.
+    /// Makes everything below `offset` durable. A caller that holds the log's lock blocks appends
+    /// meanwhile.
     void flushUpTo(long offset) throws IOException {
         if (isFlushed(offset)) {
             takeBackAnnouncement();
             return;
         }
         if (state.lock.isHeldByCurrentThread()) {
-            // Never wait for another flush, which may want this lock: force on our own.
+            // Flush directly instead of waiting for another flush, which may need this lock.
             force(offset);
             return;
         }
@@ -265,12 +269,13 @@ final class LogFlush {
         }
     }
 
-    /// What a flush set out to make durable.
+    /// The scope of one flush.
     ///
-    /// @param offset below it everything
-    /// @param dirty segments with something to force
-    /// @param newest base offset of the active segment; -1 while its file is yet to be made
-    /// @param truncations of the log when it began
+    /// @param offset the offset below which everything is flushed
+    /// @param dirty the segments to sync
+    /// @param newest the base offset of the active segment, or -1 if its file has not been created
+    ///   yet
+    /// @param truncations the log's truncation count when the flush started
     record Round(long offset, List<Segment> dirty, long newest, int truncations) {}
 
     private void force(long upTo) throws IOException {
@@ -279,7 +284,7 @@ final class LogFlush {
             return;
         }
         if (failed) {
-            throw new IOException("an earlier flush has failed");
+            throw new IOException("an earlier flush of this log failed");
         }
         try {
             forceFiles(round);
@@ -290,15 +295,15 @@ final class LogFlush {
         complete(round);
     }
 
-    /// Whether no record failed to be written: the partition was deleted, its files could not be
-    /// opened, or there was no room for its leader epochs.
+    /// Whether the error implies no loss of records: the partition was deleted, its files could not
+    /// be opened, or there was no space for its leader epochs.
     private static boolean isDiskFine(IOException e) {
         return DiskTrouble.of(e) != DiskTrouble.BROKEN;
     }
 
-    /// Begins a flush.
+    /// Starts a flush.
     ///
-    /// @return null when the log is closed: the directory may be another log's by now
+    /// @return null if the log is closed, because the directory may now belong to another log
     @Nullable Round begin(long upTo) {
         state.lock.lock();
         try {
@@ -307,7 +312,7 @@ final class LogFlush {
                 return null;
             }
             List<Segment> dirty = new ArrayList<>();
-            // It may have been truncated since the caller asked.
+            // The log may have been truncated since the flush was requested.
             long offset = Math.min(upTo, state.end.offset());
             SegmentList segments = state.segments;
             for (int i = Math.max(0, segments.floor(checkpointOffset)); i < segments.size(); i++) {
@@ -350,7 +355,7 @@ final class LogFlush {
             }
         }
         epochFile.write();
-        // New segments' names must survive as their content does.
+        // The directory entries of new segments must be as durable as their content.
         if (!rooted
                 || hasUnsyncedRemovals
                 || round.newest() != newestDurableName
@@ -376,14 +381,14 @@ final class LogFlush {
         }
     }
 
-    /// Makes durable that there is this log. The caller holds the log's lock.
+    /// Makes the existence of this log durable. The caller holds the log's lock.
     void root() throws IOException {
         if (!rooted) {
             force(state.end.offset());
         }
     }
 
-    /// What the round set out for is durable.
+    /// Records that everything in `round` is durable.
     void complete(Round round) {
         state.lock.lock();
         try {
@@ -410,9 +415,9 @@ final class LogFlush {
         }
     }
 
-    /// Flushes what lies before a new segment, soon.
+    /// Schedules a flush of everything before a newly rolled segment.
     ///
-    /// @param snapshot of the producers at its beginning; null when there is none
+    /// @param snapshot the producer state snapshot at `baseOffset`, or null if there is none
     void flushRolledSoon(long baseOffset, @Nullable Path snapshot) {
         scheduler.run(() -> {
             try {
@@ -421,9 +426,9 @@ final class LogFlush {
                 }
                 flushUpTo(baseOffset);
             } catch (NoSuchFileException e) {
-                // The partition was deleted meanwhile.
+                // The partition was deleted in the meantime.
             } catch (IOException e) {
-                state.health.failed("flush up to " + baseOffset, e);
+                state.health.failed("flush up to offset " + baseOffset, e);
             }
         });
     }
@@ -432,7 +437,7 @@ final class LogFlush {
         try {
             disk.force(snapshot);
         } catch (NoSuchFileException e) {
-            // Retention took it.
+            // Retention has deleted the snapshot.
         }
     }
 
@@ -442,12 +447,12 @@ final class LogFlush {
         checkpointOffset = recoveryPoint;
     }
 
-    /// Never flushes again. The caller holds the log's lock.
+    /// Disables all further flushes. The caller holds the log's lock.
     void close() {
         closed = true;
     }
 
-    /// The log was truncated to `offset`.
+    /// Lowers the tracked offsets after the log was truncated to `offset`.
     void atMost(long offset) {
         recoveryPoint = Math.min(recoveryPoint, offset);
         checkpointOffset = Math.min(checkpointOffset, heldBack(offset, 0));

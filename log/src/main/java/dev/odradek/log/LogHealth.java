@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a log may be written, and what a failure means for it and for its directory:
+/// Tracks whether a log is writable, and decides how a failure affects the log and its log
+/// directory:
 ///
-/// | failure                                    | consequence                                     |
-/// | ------------------------------------------ | ----------------------------------------------- |
-/// | no space, no descriptors; nothing half done | that call fails, the next may succeed          |
-/// | the same in the middle of a truncation     | this log takes nothing more until it is reopened |
-/// | any other, or one of a flush               | the log directory has failed, see [DirectoryHealth] |
+/// | failure | consequence |
+/// | --- | --- |
+/// | disk full or out of file descriptors | the call fails; the next may succeed |
+/// | the same, partway through a truncation | this log rejects writes until it is reopened |
+/// | any other failure, or a failed fsync | the log directory fails, see [DirectoryHealth] |
 ///
 /// Threads: any.
 final class LogHealth {
@@ -27,13 +28,14 @@ final class LogHealth {
     private volatile boolean closed;
     private volatile boolean frozen;
 
-    /// @param directory the partition's
+    /// @param directory the partition directory
     LogHealth(Path directory, DirectoryHealth ofDirectory) {
         this.directory = directory;
         this.ofDirectory = ofDirectory;
     }
 
-    /// Why nothing can be appended until the log is opened again; null when all is well.
+    /// Returns the reason why appends are rejected until the log is reopened, or null if the log is
+    /// healthy.
     @Nullable String failure() {
         String own = failure;
         return own != null ? own : ofDirectory.failure();
@@ -55,8 +57,8 @@ final class LogHealth {
         closed = true;
     }
 
-    /// Everything in the log directory is on the device, unless the log has failed, and nothing
-    /// more will be written.
+    /// Records that everything in the log directory is flushed and nothing more will be written.
+    /// Does nothing if the log has failed.
     void markFlushed() {
         if (failure() == null) {
             ofDirectory.markPageCache(true);
@@ -71,35 +73,35 @@ final class LogHealth {
         frozen = frozenNow;
     }
 
-    /// @throws LogFailureException when another log is about to take this one's place
+    /// @throws LogFailureException if another log is about to replace this one
     void checkThawed() {
         if (frozen) {
-            throw new LogFailureException(directory, "moves to another log directory", null);
+            throw new LogFailureException(directory, "the log is being moved to another log directory", null);
         }
     }
 
-    /// @throws LogFailureException when the log may not be changed
+    /// @throws LogFailureException if the log may not be modified
     void checkWritable() {
         checkThawed();
         if (closed) {
-            throw new LogFailureException(directory, "is closed", null);
+            throw new LogFailureException(directory, "the log is closed", null);
         }
         checkNotFailed();
     }
 
-    /// @throws LogFailureException when the log or its directory has failed
+    /// @throws LogFailureException if the log or its log directory has failed
     void checkNotFailed() {
         String reason = failure();
         if (reason != null) {
-            throw new LogFailureException(directory, "takes no appends since " + reason, null);
+            throw new LogFailureException(directory, "appends are rejected after an earlier failure: " + reason, null);
         }
     }
 
-    /// @throws LogFailureException when nothing may be appended now
+    /// @throws LogFailureException if appends are currently rejected
     void checkAppendable() {
         checkWritable();
         if (!ofDirectory.mayHaveRoom()) {
-            throw new LogFailureException(directory, "takes no appends: the disk is full", null);
+            throw new LogFailureException(directory, "appends are rejected because the disk is full", null);
         }
     }
 
@@ -107,20 +109,21 @@ final class LogHealth {
         ofDirectory.hasRoom();
     }
 
-    /// A call failed, and what it had begun is undone or will be finished by the next. Of a flush
-    /// that failed for want of room or of descriptors no record is lost: what could not be written
-    /// are leader epochs, or nothing.
+    /// Handles a failed operation whose partial work was undone or will be completed by the next
+    /// call. A flush that fails because the disk is full or file descriptors ran out loses no
+    /// records: at most the leader epochs were not written.
     LogFailureException failed(String what, IOException cause) {
         switch (DiskTrouble.of(cause)) {
             case FULL -> ofDirectory.isFull(directory + ": " + what);
             case NO_DESCRIPTORS ->
-                    log.warn("{}: {} failed for want of descriptors: {}", directory, what, cause);
+                    log.warn("{}: {} failed because the process is out of file descriptors: {}", directory, what, cause);
             case MISSING, BROKEN -> broken(what, cause);
         }
         return new LogFailureException(directory, what, cause);
     }
 
-    /// A call failed in the middle: what is in memory may not agree with what is on the disk.
+    /// Handles an operation that failed partway, so that the state in memory may not match the
+    /// disk.
     LogFailureException failedHalfway(String what, IOException cause) {
         if (DiskTrouble.of(cause).passes()) {
             setAside(what, cause);
@@ -130,7 +133,8 @@ final class LogHealth {
         return new LogFailureException(directory, what, cause);
     }
 
-    /// A read failed. That a file is not there, or no index, may be a change that overtook it.
+    /// Handles a failed read. A missing file or an invalid index may be caused by a concurrent
+    /// change to the log.
     LogFailureException failedToRead(String what, IOException cause) {
         boolean damaged = cause instanceof CorruptIndexException;
         if (!closed && !damaged && DiskTrouble.of(cause) == DiskTrouble.BROKEN) {
@@ -143,7 +147,7 @@ final class LogHealth {
 
     private void broken(String what, IOException cause) {
         if (closed) {
-            // The directory may be another log's by now.
+            // The directory may now belong to another log.
             return;
         }
         if (cause instanceof CorruptIndexException) {
@@ -156,7 +160,7 @@ final class LogHealth {
     private void setAside(String what, IOException cause) {
         if (failure == null) {
             failure = what + " failed: " + text(cause);
-            log.error("{} takes no more appends until a restart: {}", directory, failure);
+            log.error("Log {} rejects appends until the node is restarted: {}", directory, failure);
         }
     }
 

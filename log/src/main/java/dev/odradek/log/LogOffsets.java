@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-/// The offsets of a log at one moment, `logStartOffset <= lastStableOffset <= highWatermark <=
-/// logEndOffset`.
+/// A consistent snapshot of a log's offsets: `logStartOffset <= lastStableOffset <= highWatermark
+/// <= logEndOffset`.
 public record LogOffsets(
         long logStartOffset, long lastStableOffset, long highWatermark, long logEndOffset) {}

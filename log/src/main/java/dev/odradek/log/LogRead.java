@@ -1,7 +1,7 @@
 package dev.odradek.log;
 
-/// What a read found.
+/// The result of a read.
 public sealed interface LogRead permits LogSlice, LogRead.OutOfRange {
-    /// The log holds no such offset.
+    /// The requested offset is outside the range of the log.
     record OutOfRange(long logStartOffset, long logEndOffset) implements LogRead {}
 }

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the bytes that answer a read. Takes no lock: it works on the state as published, and
-/// starts over when a segment was taken out of the log under it.
+/// Locates the bytes for a read. Takes no lock: it uses the published state, and retries if a
+/// segment is removed concurrently.
 final class LogReader {
     private static final int ATTEMPTS = 20;
 
@@ -34,21 +34,21 @@ final class LogReader {
                     return read;
                 }
             } catch (NoSuchFileException e) {
-                // The segment's files were taken away: look at the newest list.
+                // The segment's files were removed. Retry with the latest segment list.
             }
             if (seen.equals(state.segments)) {
                 state.awaitSegmentChange();
             }
         }
         throw new NoSuchFileException(
-                "offset " + fromOffset, null, "segments vanish while it is read");
+                "offset " + fromOffset, null, "segments were removed during every attempt to read it");
     }
 
     private @Nullable LogRead tryRead(
             long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch)
             throws IOException {
-        // First, so that what a truncation takes away meanwhile is not remembered as what is there
-        // after it.
+        // Read the truncation count first, so that a position removed by a concurrent truncation is
+        // not cached as valid after it.
         int truncations = state.truncations;
         End end = state.end;
         LogOffsets offsets = state.offsets();
@@ -120,8 +120,8 @@ final class LogReader {
         return LogSlice.empty(offsets, false);
     }
 
-    /// What there is from where an earlier read ended, all batches as if they were one; null when
-    /// that is not known, or there is nothing.
+    /// Returns everything from the end of an earlier read up to `untilPosition`, as if it were one
+    /// batch, or null if the position is not cached or no data follows it.
     private @Nullable BatchPosition known(
             Segment segment, long fromOffset, int untilPosition, int truncations) {
         Place from = recent.find(fromOffset, truncations);
@@ -131,9 +131,9 @@ final class LogReader {
                 : null;
     }
 
-    /// Where the first batch at or behind `offset` begins.
+    /// Returns the position of the first batch at or after `offset`.
     ///
-    /// @return null when the segment was taken out of the log
+    /// @return null if the segment was removed from the log
     private @Nullable Place place(long offset, End end, SegmentList segments, int truncations)
             throws IOException {
         if (offset >= end.offset()) {
@@ -176,8 +176,8 @@ final class LogReader {
             End end)
             throws IOException {
         Segment segment = segments.get(index);
-        // Not the exact end of the slice but one that it cannot pass: the exact one is not known
-        // without reading on. What the client gets too much of, it skips.
+        // Use an upper bound for the end offset of the slice, because the exact one would require
+        // more reading. The client ignores the extra transactions.
         long until =
                 segment.offsetIndex()
                         .offsetAtOrAfterPosition(

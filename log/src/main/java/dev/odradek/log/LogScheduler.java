@@ -2,15 +2,15 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.WriteLane;
 
-/// Where a log's blocking side work runs: forcing files and deleting them.
+/// Runs a log's blocking background work: syncing and deleting files.
 public interface LogScheduler {
-    /// Runs `task` soon, on a worker.
+    /// Runs `task` on a worker thread as soon as possible.
     void run(Runnable task);
 
-    /// Runs `task` on a worker after `delayMs`; never, if the logs are closed before.
+    /// Runs `task` on a worker thread after `delayMs`, unless the logs are closed first.
     void later(long delayMs, Runnable task);
 
-    /// Like [#later], for a flush that acknowledgements wait for: it does not queue behind
+    /// Like [#later], but for a flush that acknowledgements wait for, which must not queue behind
     /// background work.
     default void awaitedFlush(long delayMs, Runnable flush) {
         if (delayMs > 0) {
@@ -20,17 +20,18 @@ public interface LogScheduler {
         }
     }
 
-    /// Where event loops submit their writes to the log's directory.
+    /// Returns the lane through which event loops submit writes to the log's directory.
     default WriteLane writes() {
         throw new IllegalStateException(
-                "no event loop writes to a log outside the log directories");
+                "an event loop cannot write to a log outside the log directories");
     }
 
-    /// `log` has records that are not durable; told once until its next flush begins. Whoever keeps
-    /// the window of loss short acts on it; by itself nothing is flushed.
+    /// Signals that `log` has unflushed records. Called at most once until its next flush starts.
+    /// An implementation may schedule a flush to bound data loss; the default does nothing.
     default void wrote(PartitionLog log) {}
 
-    /// Whether what is appended now must be durable before it counts, since too much is not yet.
+    /// Whether the flush backlog is so large that new appends must be flushed before they count as
+    /// committed.
     default boolean isBehind() {
         return false;
     }

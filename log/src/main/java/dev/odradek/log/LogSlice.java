@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A stretch of a segment's file that answers a read: whole batches, of which the last may be cut
-/// off, and the first may begin before the offset asked for. It holds the file open until
-/// [#release]; whoever takes it releases it once.
+/// The region of a segment file returned by a read. It consists of batches: the first may start
+/// before the requested offset and the last may be incomplete. The slice holds the file open; the
+/// receiver must call [#release] exactly once.
 public final class LogSlice implements LogRead, FileRecords {
     private final @Nullable FileLease lease;
     private final int position;
@@ -52,34 +52,34 @@ public final class LogSlice implements LogRead, FileRecords {
         return sizeBytes == 0;
     }
 
-    /// Where the stretch begins in the file, bytes.
+    /// Returns the byte position of the slice in the file.
     @Override
     public int position() {
         return position;
     }
 
-    /// Base offset of the segment; -1 when the slice is empty.
+    /// Returns the base offset of the segment, or -1 if the slice is empty.
     public long segmentBaseOffset() {
         return segmentBaseOffset;
     }
 
-    /// The log's offsets when the read was made.
+    /// Returns the log's offsets at the time of the read.
     public LogOffsets offsets() {
         return offsets;
     }
 
-    /// The aborted transactions that touch the stretch, for a read up to [ReadBound#LAST_STABLE];
-    /// empty otherwise.
+    /// Returns the aborted transactions that overlap the slice for a read up to
+    /// [ReadBound#LAST_STABLE], otherwise an empty list.
     public List<AbortedTransaction> abortedTransactions() {
         return abortedTransactions;
     }
 
-    /// Whether it is empty only because the first batch is longer than what was asked for.
+    /// Whether the slice is empty only because the first batch exceeds the requested size.
     public boolean firstBatchTooLarge() {
         return firstBatchTooLarge;
     }
 
-    /// The open file; not for an empty slice.
+    /// Returns the lease on the file. The slice must not be empty.
     @Override
     public FileLease lease() {
         FileLease held = lease;
@@ -90,15 +90,15 @@ public final class LogSlice implements LogRead, FileRecords {
         return held;
     }
 
-    /// Walks the batches of the stretch, which must not be empty; the caller closes the scan before
-    /// it releases the slice.
+    /// Returns a scan over the batches of the slice, which must not be empty. The caller must close
+    /// the scan before releasing the slice.
     ///
-    /// @param chunkBytes read at once
+    /// @param chunkBytes the number of bytes to read at a time
     public BatchFileScan scan(int chunkBytes) {
         return new BatchFileScan(lease().file(), position, position + sizeBytes, chunkBytes);
     }
 
-    /// Copies the stretch behind the writer index of `target`, which moves.
+    /// Copies the slice to `target` at its writer index, and advances that index.
     public void readInto(ByteBuf target) throws IOException {
         if (sizeBytes == 0) {
             return;
@@ -114,11 +114,12 @@ public final class LogSlice implements LogRead, FileRecords {
                 break;
             }
         }
-        // A truncation may have cut the file meanwhile; a reader takes a cut off tail as it is.
+        // A concurrent truncation may have shortened the file. Readers tolerate an incomplete last
+        // batch.
         target.writerIndex(at + done);
     }
 
-    /// Gives the file back.
+    /// Releases the file lease.
     @Override
     public void release() {
         if (lease != null) {

@@ -11,33 +11,34 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
-/// The state that the parts of a log share. It has two kinds of locks:
+/// The state shared by the components of a log. There are two kinds of locks:
 ///
-/// - The write lock, [#lock], and [#segmentsLock] are held during I/O. No event loop takes them.
+/// - The write lock, [#lock], and [#segmentsLock] are held during I/O. Event loops never take them.
 /// - The state lock, which is the monitor of [#producers], is never held during I/O. It guards the
-///   producers, the epochs, the start offset and the high watermark. Any thread takes it, last.
+///   producer state, the leader epochs, the log start offset and the high watermark. Any thread may
+///   take it, after all other locks.
 ///
-/// Readers take neither. A reader takes `end` before `segments`: an end is published after the
-/// segment it lies in.
+/// Readers take neither. A reader must read `end` before `segments`, because an end is published
+/// after the segment that contains it.
 final class LogState {
     /// The end of the log.
     ///
-    /// @param offset the next to be written
-    /// @param segment the active one
-    /// @param position its bytes
+    /// @param offset the log end offset
+    /// @param segment the active segment
+    /// @param position the size of the active segment in bytes
     record End(long offset, Segment segment, int position) {}
 
-    /// Where an offset lies, remembered.
+    /// The cached file position of an offset.
     ///
-    /// @param truncations how often the log had been truncated when this was true
+    /// @param truncations the log's truncation count when the position was valid
     record Place(long offset, Segment segment, int position, int truncations) {}
 
     final LogEnvironment environment;
     final TopicPartition topicPartition;
     final Path directory;
     final LogHealth health;
-    // Held by whoever takes segments away or puts others in their place, from the first look at
-    // them until the disk has it; taken before `lock`.
+    // Held while removing or replacing segments, from selecting them until the change is durable.
+    // Taken before `lock`.
     final DiskLock segmentsLock;
     final DiskLock lock;
     final ProducerStates producers;
@@ -48,17 +49,17 @@ final class LogState {
     volatile End end;
     volatile long startOffset;
     volatile long highWatermark;
-    // -1 when nothing is undecided.
+    // -1 if no transaction is undecided.
     volatile long firstUnstableOffset;
-    // When the producer wrote last whose transaction is open for the longest time, epoch ms; -1
-    // when none is open.
+    // The last write time, in epoch ms, of the producer with the oldest open transaction, or -1 if
+    // no transaction is open.
     volatile long oldestTransactionMs = -1;
     volatile int producerCount;
     volatile LeaderEpochs epochs;
-    // Counts the beginnings and ends of truncations: what was true of positions before or meanwhile
-    // may not be after.
+    // Incremented at the start and the end of each truncation, which invalidates positions found
+    // before or during it.
     volatile int truncations;
-    // Segments whose files were renamed, and wait for their deletion.
+    // The number of segments that have been renamed and are awaiting deletion.
     final AtomicInteger undeletedSegments = new AtomicInteger();
     // Guarded by the state lock.
     private boolean isTruncating;
@@ -89,8 +90,8 @@ final class LogState {
         updateFirstUnstableOffset();
     }
 
-    /// Publishes the end of an append, after its effect on the producers: the high watermark must
-    /// not pass a transaction that is not known to be open.
+    /// Publishes the new log end after the producer state is updated, so that the high watermark
+    /// cannot pass a transaction that is not yet known to be open.
     void appended(End newEnd) {
         synchronized (producers) {
             producers.endOffset(newEnd.offset());
@@ -99,9 +100,10 @@ final class LogState {
         }
     }
 
-    /// Raises the high watermark; never beyond the end, and not during a truncation.
+    /// Advances the high watermark, at most to the log end offset. Does nothing during a
+    /// truncation.
     ///
-    /// @return whether it rose
+    /// @return whether the high watermark advanced
     boolean raiseHighWatermark(long offset) {
         if (offset <= highWatermark) {
             return false;
@@ -118,9 +120,10 @@ final class LogState {
         }
     }
 
-    /// Raises the start offset, and the high watermark with it; not during a truncation.
+    /// Advances the log start offset and, if needed, the high watermark. Does nothing during a
+    /// truncation.
     ///
-    /// @return whether it rose
+    /// @return whether the log start offset advanced
     boolean raiseStartOffset(long offset) {
         synchronized (producers) {
             if (offset <= startOffset || isTruncating) {
@@ -135,7 +138,8 @@ final class LogState {
         }
     }
 
-    /// While this is set, only the holder of the write lock changes offsets.
+    /// Sets whether a truncation is in progress, during which only the holder of the write lock may
+    /// change offsets.
     void truncating(boolean now) {
         synchronized (producers) {
             isTruncating = now;
@@ -148,9 +152,10 @@ final class LogState {
         }
     }
 
-    /// Waits until a change of the segments' files has ended, for a reader that missed one.
+    /// Waits for a change to the segment files to finish. Called by a reader that found a file
+    /// missing.
     ///
-    /// @throws dev.odradek.base.disk.NotResidentException if the caller must not wait for a disk
+    /// @throws dev.odradek.base.disk.NotResidentException if the caller must not block on disk I/O
     void awaitSegmentChange() {
         if (!lock.tryLock()) {
             ResidentReads.checkWaiting();
@@ -159,8 +164,8 @@ final class LogState {
         lock.unlock();
     }
 
-    /// Publishes where the first undecided transaction begins, and what metrics tell of producers;
-    /// after every change of them.
+    /// Publishes the first unstable offset and the producer metrics. Call after every change to the
+    /// producer state.
     void updateFirstUnstableOffset() {
         synchronized (producers) {
             long first = producers.firstUnstableOffset();
@@ -180,7 +185,8 @@ final class LogState {
     }
 
     LogOffsets offsets() {
-        // In this order: a transaction is known to be open before the high watermark passes it.
+        // The read order matters: a transaction is published as open before the high watermark
+        // passes it.
         long start = startOffset;
         long high = highWatermark;
         long unstable = firstUnstableOffset;

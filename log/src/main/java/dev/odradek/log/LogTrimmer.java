@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes records away from a log: retention and DeleteRecords at its start, truncation at its end.
-/// Truncations are called under the log's write lock; retention takes it itself.
+/// Removes records from a log: retention and DeleteRecords at the start, truncation at the end.
+/// Callers of the truncation methods hold the log's write lock; retention acquires it itself.
 final class LogTrimmer {
     private static final Logger log = LoggerFactory.getLogger(LogTrimmer.class);
 
@@ -38,10 +38,10 @@ final class LogTrimmer {
         this.removed = new RemovedSegments(state);
     }
 
-    /// Deletes the segments that have outlived the settings. The caller holds the lock of the
-    /// segments. Appends go on while the directory is synced.
+    /// Deletes the segments that breach the retention settings. The caller holds the segments lock.
+    /// Appends continue while the directory is synced.
     ///
-    /// @return how many
+    /// @return the number of deleted segments
     int applyRetention() throws IOException {
         RetentionConfig config = state.config.retention();
         long nowMs = environment.clock().wallMs();
@@ -92,8 +92,8 @@ final class LogTrimmer {
         }
         if (deletesAll
                 || flush.checkpointOffset() < state.segments.get(verdict.count()).baseOffset()) {
-            // The first remaining segment was rolled to since the last flush. Only its name
-            // preserves the log's offsets once the others are deleted.
+            // The first remaining segment was rolled after the last flush. Only its file name
+            // preserves the log's offsets once the other segments are deleted.
             environment.disk().syncDirectory(state.directory);
         }
         state.lock.lock();
@@ -112,24 +112,21 @@ final class LogTrimmer {
         int count = verdict.count();
         List<Segment> dropped = state.segments.all().subList(0, count);
         log.info(
-                "{}: {} segments go ({}), the last one ends before offset {}",
-                state.topicPartition,
-                count,
-                verdict.reason().text(),
-                state.segments.get(count).baseOffset());
+                "Deleting segments of {} due to {}: {} segments below offset {}", state.topicPartition, verdict.reason().text(), count, state.segments.get(count).baseOffset());
         advanceStart(state.segments.get(count).baseOffset());
         state.segments = state.segments.withoutFirst(count);
         removed.remove(dropped);
     }
 
-    /// The log starts at `offset`, at most the high watermark, if it does not start behind it.
+    /// Advances the log start offset to `offset`, which must not exceed the high watermark. Does
+    /// nothing if it is already higher.
     void advanceStart(long offset) {
         if (state.raiseStartOffset(offset)) {
-            log.info("{} starts at offset {}", state.topicPartition, offset);
+            log.info("Incremented log start offset to {} for {}", offset, state.topicPartition);
         }
     }
 
-    /// Drops the records at or above `offset`, which is in the log.
+    /// Removes the records at or above `offset`, which must be within the log.
     void truncateTo(long offset) throws IOException {
         SegmentList before = state.segments;
         int keptCount = before.floor(offset) + 1;
@@ -150,14 +147,16 @@ final class LogTrimmer {
         new ProducerReplay(environment.handles(), producers).followTo(state.segments.all(), offset);
         producers.highWatermark(state.highWatermark);
         producers.snapshot(true);
-        // What lies before is not to have a hole in it when this is durable.
+        // Flush the earlier records first, so that the log has no gap once the truncation is
+        // durable.
         flush.flushUpTo(offset);
         forceTruncation(segment);
         TruncationMark.clear(environment.disk(), state.directory);
         state.updateFirstUnstableOffset();
     }
 
-    /// Each durably before the next: whatever a crash leaves of this is a log without a gap.
+    /// Removes segments from newest to oldest, each durably before the next, so that a crash cannot
+    /// leave a gap in the log.
     private void removeFromTheEnd(List<Segment> dropped) throws IOException {
         for (Segment last : dropped.reversed()) {
             removed.remove(List.of(last));
@@ -165,30 +164,31 @@ final class LogTrimmer {
         }
     }
 
-    /// Makes a truncation durable before anything is written in place of what it took: else a power
-    /// cut could bring that back behind newer records, and a follower would take it for them.
+    /// Makes a truncation durable before new records are written. Otherwise a power failure could
+    /// bring back the truncated records after newer ones, and a follower would treat them as
+    /// current.
     private void forceTruncation(Segment segment) throws IOException {
         segment.indexes().write();
         segment.force();
         environment.disk().syncDirectory(state.directory);
     }
 
-    /// Drops the epochs that begin at or behind `endOffset`.
+    /// Removes the leader epochs that start at or after `endOffset`.
     void truncateEpochs(long endOffset) {
         state.changeEpochs(epochs -> epochs.truncateFromEnd(endOffset));
     }
 
-    /// Drops everything; the next record has `offset`.
+    /// Removes all records and starts the log again at `offset`.
     void restartAt(long offset) throws IOException {
-        // Afterwards everything below counts as flushed.
+        // Everything below `offset` will count as flushed, so the directory must be durable.
         flush.root();
         List<Segment> dropped = state.segments.all();
         state.truncations++;
         TruncationMark.set(environment.disk(), state.directory);
-        // The first of the old segments may have the new one's name.
+        // The first old segment may have the same name as the new one.
         removeFromTheEnd(dropped);
         producers.restartAt(offset);
-        // Nothing of the old log may come back beside the new one.
+        // No old segment may reappear next to the new one after a crash.
         environment.disk().syncDirectory(state.directory);
         Segment segment = appender.newSegment(offset);
         environment.disk().syncDirectory(state.directory);

@@ -13,13 +13,12 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// A log for whoever keeps it, beside those who append and read: flushes, retention, cleaning,
-/// moves to another log directory, and its end.
+/// The maintenance operations of a log: flushing, retention, compaction, replica moves and closing.
 ///
-/// Many logs are closed faster together: first each [#writeForClose]s, then all are flushed at once
-/// and told so by [#forcedForClose], and [#close] is left with nothing to force.
+/// To close many logs quickly, call [#writeForClose] on each, flush them all at once, then call
+/// [#forcedForClose], which leaves [#close] nothing to sync.
 ///
-/// Threads: any; it takes the log's locks.
+/// Threads: any. The methods take the log's locks.
 public final class LogUpkeep {
     private final LogState state;
     private final ProducerStates producers;
@@ -49,9 +48,9 @@ public final class LogUpkeep {
         return !state.health.isClosed() && state.health.failure() == null;
     }
 
-    // --- flushing --------------------------------------------------------------------------------
+    // --- Flushing --------------------------------------------------------------------------------
 
-    /// Makes everything that was appended durable.
+    /// Makes all appended records durable.
     public void flush() {
         try {
             flush.flushUpTo(state.end.offset());
@@ -67,15 +66,15 @@ public final class LogUpkeep {
         }
     }
 
-    /// Flushes when the last flush is `flush.ms` ago.
+    /// Flushes the log if `flush.ms` has elapsed since the last flush.
     public void flushIfOld() {
         if (isUsable() && flush.isOld() && flush.recoveryPoint() < state.end.offset()) {
             flush();
         }
     }
 
-    /// Has what is not durable yet flushed in the background, as if it had just been written. Does
-    /// not wait for a write in progress.
+    /// Schedules a background flush of any unflushed data, as if it had just been written. Does not
+    /// wait for a write in progress.
     public void announceUnflushed() {
         if (state.lock.tryLock()) {
             announceAndUnlock();
@@ -99,8 +98,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// Whether the background flush that the log was announced for is needed: false if the log is
-    /// durable, or a flush that producers wait for covers it.
+    /// Whether the scheduled background flush is still needed: false if the log is durable, or if a
+    /// flush that producers wait for covers it.
     public boolean needsBackgroundFlush() {
         state.lock.lock();
         try {
@@ -110,7 +109,7 @@ public final class LogUpkeep {
         }
     }
 
-    /// About how many bytes were appended since the last flush began.
+    /// Returns the approximate number of bytes appended since the last flush started.
     public long unflushedBytes() {
         state.lock.lock();
         try {
@@ -120,30 +119,30 @@ public final class LogUpkeep {
         }
     }
 
-    /// The log was there when this process began.
+    /// Records that the log existed before this process started.
     public void ofEarlierProcess() {
         flush.ofEarlierProcess();
     }
 
-    /// Whether an earlier process has written some of what is not durable yet.
+    /// Whether some unflushed data was written by an earlier process.
     public boolean holdsUnflushedOfEarlier() {
         return flush.holdsUnflushedOfEarlier();
     }
 
-    /// Begins a flush of everything, whose files somebody else forces.
+    /// Starts a flush of the whole log, leaving the caller to sync the files.
     ///
-    /// @return null when there is nothing to do
+    /// @return null if the log is closed or has failed
     public @Nullable PendingFlush beginFlush() throws IOException {
         LogFlush.Round round =
                 state.health.failure() != null ? null : flush.begin(state.end.offset());
         return round == null ? null : new PendingFlush(flush, round, epochFile);
     }
 
-    // --- what goes with time ---------------------------------------------------------------------
+    // --- Retention and expiration ----------------------------------------------------------------
 
-    /// Deletes the segments that have outlived the settings.
+    /// Deletes the segments that breach the retention settings.
     ///
-    /// @return how many
+    /// @return the number of deleted segments
     public int applyRetention() {
         state.segmentsLock.lock();
         try {
@@ -155,7 +154,7 @@ public final class LogUpkeep {
         }
     }
 
-    /// Forgets producers that were idle for too long.
+    /// Removes the state of producers that have been idle for too long.
     public void expireProducers() {
         state.lock.lock();
         try {
@@ -166,15 +165,15 @@ public final class LogUpkeep {
         }
     }
 
-    // --- cleaning --------------------------------------------------------------------------------
+    // --- Compaction ------------------------------------------------------------------------------
 
-    /// The log for the cleaner.
+    /// Returns the cleaner's view of this log.
     public CleanableLog cleanable() {
         return new LogCompaction(state, this);
     }
 
-    /// From when this returns until it is taken back the cleaner changes nothing: what it is about
-    /// to do it gives up.
+    /// Pauses or resumes cleaning. Once a pause returns, the cleaner makes no changes and aborts
+    /// any work in progress.
     public void pauseCleaning(boolean paused) {
         state.segmentsLock.lock();
         try {
@@ -188,31 +187,31 @@ public final class LogUpkeep {
         return cleaningPaused;
     }
 
-    /// Whether the cleaner may change the log, should its settings ask for that.
+    /// Whether the cleaner may modify the log, provided that compaction is enabled.
     boolean isCleanable() {
         return !cleaningPaused && isUsable();
     }
 
-    // --- moving ----------------------------------------------------------------------------------
+    // --- Replica moves ---------------------------------------------------------------------------
 
-    /// Whether this is a copy that is to take the place of a log in another log directory.
+    /// Whether this is a future log: a copy that will replace a log in another log directory.
     public boolean isFuture() {
         var name = PartitionDirectoryName.parse(String.valueOf(state.directory.getFileName()));
         return name != null && name.purpose() == PartitionDirectoryName.Purpose.FUTURE;
     }
 
-    /// How often the log was truncated since it was opened.
+    /// Returns a counter that changes with every truncation since the log was opened.
     public int truncations() {
         return state.truncations;
     }
 
-    /// From when this returns until it is taken back nothing is appended, deleted or truncated;
-    /// such calls fail. Reads and flushes go on.
+    /// Freezes or unfreezes the log. While it is frozen, appends, deletions and truncations fail;
+    /// reads and flushes continue.
     public void freeze(boolean frozen) {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
-            // The start offset moves under the state lock alone.
+            // The log start offset is changed under the state lock only.
             synchronized (state.producers) {
                 state.health.freeze(frozen);
             }
@@ -222,8 +221,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// Knows from now on all that a frozen log, whose records this one has up to the end, knows of
-    /// producers and leader epochs, be it of records that are gone. Only one such call at a time.
+    /// Copies the producer state and leader epochs of a frozen log, including those of deleted
+    /// records. This log must have caught up with it. Only one such call may run at a time.
     public void takeOver(PartitionLog frozen) {
         LogState theirs = frozen.upkeep().state;
         theirs.lock.lock();
@@ -238,8 +237,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// Takes over what can change in a frozen log after [#takeOver]: its high watermark, its
-    /// verifications and its configuration. Does not wait for a disk.
+    /// Copies the state that can still change in a frozen log after [#takeOver]: the high
+    /// watermark, transaction verifications and config. Does not block on disk I/O.
     public void takeOverLateChanges(PartitionLog frozen) {
         LogState theirs = frozen.upkeep().state;
         producers.takeOverVerifications(theirs.producers);
@@ -255,8 +254,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// The next record has `offset`, at least the log's end: of those before, cleaning has left
-    /// nothing in the log that this is the copy of.
+    /// Advances the log end offset to `offset`, skipping offsets that compaction has removed from
+    /// the source log.
     public void skipTo(long offset) {
         state.lock.lock();
         try {
@@ -271,9 +270,9 @@ public final class LogUpkeep {
         }
     }
 
-    // --- closing ---------------------------------------------------------------------------------
+    // --- Closing ---------------------------------------------------------------------------------
 
-    /// Whether [#close] has something to write or to force.
+    /// Whether [#close] has anything to write or sync.
     public boolean isCloseDue() {
         state.lock.lock();
         try {
@@ -287,7 +286,7 @@ public final class LogUpkeep {
         }
     }
 
-    /// Writes, unforced, what [#close] would write.
+    /// Writes the data that [#close] would write, without syncing it.
     public void writeForClose() {
         state.lock.lock();
         try {
@@ -303,7 +302,7 @@ public final class LogUpkeep {
         }
     }
 
-    /// All that [#writeForClose] has written is durable.
+    /// Records that everything written by [#writeForClose] is durable.
     public void forcedForClose() {
         state.lock.lock();
         try {
@@ -314,8 +313,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// Writes and flushes all that a clean start wants to find, and closes the files. Slices that
-    /// are still read keep theirs.
+    /// Writes and flushes everything that a startup without recovery needs, and closes the files.
+    /// Slices that are still being read keep their files open.
     public void close() {
         state.segmentsLock.lock();
         state.lock.lock();
@@ -328,7 +327,7 @@ public final class LogUpkeep {
                 tornTail.force();
                 state.end.segment().writeForClose();
                 flush.flushUpTo(state.end.offset());
-                // The last entries of the indexes and the snapshot may be younger than that flush.
+                // The last index entries and the snapshot may be newer than that flush.
                 state.end.segment().indexes().forceWritten();
                 epochFile.write();
                 if (producers.snapshotAtEnd(true) != null) {
@@ -345,12 +344,14 @@ public final class LogUpkeep {
         }
     }
 
-    /// The log is the only one of its directory, and closed: all of it is on the device.
+    /// Marks the directory as fully flushed. The log must be closed and be the only log in its
+    /// directory.
     void markFlushed() {
         state.health.markFlushed();
     }
 
-    /// Closes the files as they are, as when the directory is to be deleted or the node has failed.
+    /// Closes the files without flushing, for example when the directory is about to be deleted or
+    /// the node has failed.
     public void abandon() {
         state.segmentsLock.lock();
         state.lock.lock();
@@ -367,15 +368,15 @@ public final class LogUpkeep {
         epochFile.close();
         flush.close();
         for (Segment segment : state.segments.all()) {
-            // A read that comes late must not find what another log has under the same name.
+            // A late read must not open another log's file of the same name.
             segment.retire();
             segment.file().forgetHandles();
         }
     }
 
-    /// What a log that was closed well holds, for the next start.
+    /// Returns the summary of a cleanly closed log, for the next startup.
     ///
-    /// @return null where the next start has something to put in order
+    /// @return null if the next startup has to recover or clean up the log
     public @Nullable LogSummary summary() throws IOException {
         state.lock.lock();
         try {
@@ -389,7 +390,8 @@ public final class LogUpkeep {
         }
     }
 
-    /// What the log holds now; of files that are written to the stamps say little.
+    /// Returns a summary of the current content. The file stamps are not meaningful for files that
+    /// are still being written.
     public LogSummary summarize() throws IOException {
         var segments = new ArrayList<SegmentSummary>();
         for (Segment segment : state.segments.all()) {

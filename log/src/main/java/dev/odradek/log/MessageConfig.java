@@ -5,15 +5,15 @@ import dev.odradek.wire.record.RecordCursor;
 import dev.odradek.wire.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
-/// What producers may send, and what becomes of it.
+/// The limits on produced records, and how the broker stamps and compresses them.
 ///
 /// @param bytesMax `max.message.bytes`
 /// @param recordBytesMax `max.decompressed.message.bytes`
 /// @param timestampType `message.timestamp.type`
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`
-/// @param codec what batches are recompressed to, by `compression.type` and its level; null leaves
-///   them as the producer made them
+/// @param codec the codec for recompression, from `compression.type` and its level, or null to keep
+///   the producer's compression
 public record MessageConfig(
         int bytesMax,
         int recordBytesMax,
@@ -21,7 +21,7 @@ public record MessageConfig(
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,
         @Nullable Codec codec) {
-    /// Kafka's.
+    /// Kafka's defaults.
     public static final MessageConfig DEFAULTS =
             new MessageConfig(
                     1024 * 1024 + 12,

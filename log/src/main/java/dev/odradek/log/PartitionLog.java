@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One partition's log on disk.
+/// The on-disk log of one partition.
 ///
 /// ```
 ///  logStartOffset          lastStableOffset   highWatermark   logEndOffset
@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Thread-safe. Appends, rolls and truncations take the write lock, which is held during I/O, and
-/// must not be called by the owner of an event loop. Reads take no lock. The high watermark, the
-/// start offset, epochs and producers are available while a write is blocked; see [LogState]. Any
-/// method may throw [LogFailureException] when the disk fails; what that means for later calls is
-/// told at [LogHealth].
+/// must not be called by the owner of an event loop. Reads take no lock. The high watermark, log
+/// start offset, leader epochs and producer state remain available while a write is blocked; see
+/// [LogState]. Any method may throw [LogFailureException] if the disk fails; [LogHealth] describes
+/// the effect on later calls.
 public final class PartitionLog {
     private static final Logger log = LoggerFactory.getLogger(PartitionLog.class);
 
@@ -48,13 +48,13 @@ public final class PartitionLog {
     private final LogUpkeep upkeep;
     private final Checkpoints checkpoints;
 
-    /// The checkpoint files that say how far the log is.
+    /// The checkpoint files that record offsets of the log.
     @FunctionalInterface
     public interface Checkpoints {
         Checkpoints NONE = _ -> {};
 
-        /// Nothing that they say of offsets behind `offset` is to be taken for true of the records
-        /// that will be written there.
+        /// Lowers checkpointed offsets above `offset`, so that they do not apply to the records
+        /// written there after a truncation.
         void truncated(long offset) throws IOException;
     }
 
@@ -86,20 +86,21 @@ public final class PartitionLog {
         this.upkeep = new LogUpkeep(state, epochFile, flush, appender, trimmer);
     }
 
-    // --- what it is ------------------------------------------------------------------------------
+    // --- Properties ------------------------------------------------------------------------------
 
     public TopicPartition topicPartition() {
         return state.topicPartition;
     }
 
-    /// [Uuid#ZERO] when the directory came from a release without topic ids.
+    /// Returns the topic ID, or [Uuid#ZERO] if the directory was created by a release without topic
+    /// IDs.
     public Uuid topicId() {
         return state.topicId;
     }
 
-    /// Binds a log that has no topic id yet to one, durably.
+    /// Durably assigns a topic ID to a log that has none.
     ///
-    /// @return false when it has another one
+    /// @return false if the log has a different topic ID
     public boolean assignTopicId(Uuid id) {
         state.lock.lock();
         try {
@@ -119,17 +120,18 @@ public final class PartitionLog {
         return state.directory;
     }
 
-    /// Whether it lies in the log directory that has this health.
+    /// Whether this log is in the log directory that `logDirectory` tracks.
     public boolean isIn(DirectoryHealth logDirectory) {
         return state.health.isOf(logDirectory);
     }
 
-    /// For whoever keeps the log: flushes, retention, cleaning, moves, and its end.
+    /// Returns the maintenance operations: flushing, retention, compaction, replica moves and
+    /// closing.
     public LogUpkeep upkeep() {
         return upkeep;
     }
 
-    /// Where event loops submit their writes to this log.
+    /// Returns the lane through which event loops submit writes to this log.
     public WriteLane writes() {
         return state.environment.scheduler().writes();
     }
@@ -138,7 +140,7 @@ public final class PartitionLog {
         return state.config;
     }
 
-    /// Acts on other settings from now on.
+    /// Applies a new config.
     public void reconfigure(LogConfig newConfig) {
         upkeep.reconfigure(newConfig);
     }
@@ -155,17 +157,17 @@ public final class PartitionLog {
         return state.highWatermark;
     }
 
-    /// Up to where everything is replicated and decided.
+    /// Returns the offset below which all records are replicated and all transactions are decided.
     public long lastStableOffset() {
         return state.lastStableOffset();
     }
 
-    /// All of them, as of one moment.
+    /// Returns a consistent snapshot of the log's offsets.
     public LogOffsets offsets() {
         return state.offsets();
     }
 
-    /// The latest leader epoch in which something was written; -1 when there is none.
+    /// Returns the latest leader epoch of the log, or -1 if there is none.
     public int latestEpoch() {
         return state.epochs.latestEpoch();
     }
@@ -174,31 +176,33 @@ public final class PartitionLog {
         return state.epochs;
     }
 
-    /// Up to here the log's own durability lets records count as committed: its end, unless
-    /// `flush.messages` makes some of them wait for a flush that is on its way.
+    /// Returns the offset up to which local durability allows records to count as committed: the
+    /// log end offset, unless `flush.messages` makes some records wait for a flush in flight.
     public long settledOffset() {
         return flush.settledOffset();
     }
 
-    /// Whether the records below `endOffset` wait for such a flush.
+    /// Whether the records below `endOffset` are waiting for a required flush; see
+    /// [#settledOffset].
     public boolean awaitsFlush(long endOffset) {
         return flush.owes(endOffset);
     }
 
-    /// From now on `listener` is called after each such flush, when [#settledOffset] has risen or
-    /// [#failure] says why it will not; by a worker, with no lock held.
+    /// Sets the listener to call after each required flush, when [#settledOffset] has advanced or
+    /// [#failure] explains why it will not. It runs on a worker thread with no lock held.
     public void onSettled(Runnable listener) {
         flush.onSettled(listener);
     }
 
-    /// Up to here everything is on the device.
+    /// Returns the offset below which all records are flushed.
     public long recoveryPoint() {
         return flush.recoveryPoint();
     }
 
-    /// The offset for `recovery-point-offset-checkpoint`. Recovery, here and in Apache Kafka,
-    /// trusts the indexes of all segments before the one that holds it. While the indexes of the
-    /// last flushed record's segment are not durable, it is therefore one below [#recoveryPoint].
+    /// Returns the offset for `recovery-point-offset-checkpoint`. Recovery, here and in Apache
+    /// Kafka, trusts the indexes of all segments before the one that contains this offset. It is
+    /// therefore one below [#recoveryPoint] until the indexes of the last flushed record's segment
+    /// are durable.
     public long checkpointOffset() {
         return flush.checkpointOffset();
     }
@@ -211,38 +215,36 @@ public final class PartitionLog {
         return state.segments.size();
     }
 
-    /// Base offset of the segment that is appended to.
     public long activeSegmentBaseOffset() {
         return state.end.segment().baseOffset();
     }
 
-    /// Base offset of the first segment.
     public long firstSegmentBaseOffset() {
         return state.segments.first().baseOffset();
     }
 
-    /// Why nothing can be appended; null when all is well.
+    /// Returns the reason why appends are rejected, or null if the log is healthy.
     public @Nullable String failure() {
         return state.health.failure();
     }
 
-    /// Whether its log directory is stalled, so that any access to its files may block.
+    /// Whether the log directory is stalled, in which case any access to the log's files may block.
     public boolean isStalled() {
         return state.health.isStalled();
     }
 
-    /// Whether anything that the producer wrote counts for what it may write next.
+    /// Whether the log has state for the producer, against which its next batch is validated.
     public boolean knowsProducer(long producerId) {
         return state.producers.entry(producerId) != null;
     }
 
-    /// How many producers it knows.
+    /// Returns the number of producers with state in this log.
     public int producerCount() {
         return state.producerCount;
     }
 
-    /// When the producer wrote last whose transaction is open for the longest time, epoch ms; -1
-    /// when none is open.
+    /// Returns the last write time, in epoch ms, of the producer with the oldest open transaction,
+    /// or -1 if no transaction is open.
     public long oldestTransactionMs() {
         return state.oldestTransactionMs;
     }
@@ -264,23 +266,23 @@ public final class PartitionLog {
         }
     }
 
-    // --- appending -------------------------------------------------------------------------------
+    // --- Appending -------------------------------------------------------------------------------
 
-    /// As [#appendAsLeader(ByteBuf, int, AppendOrigin, VerificationGuard, int)], without a verified
-    /// transaction and without a marker's version.
+    /// Like [#appendAsLeader(ByteBuf, int, AppendOrigin, VerificationGuard, int)], without a
+    /// verification guard or a transaction version.
     public AppendOutcome appendAsLeader(ByteBuf records, int leaderEpoch, AppendOrigin origin) {
         return appendAsLeader(records, leaderEpoch, origin, VerificationGuard.NONE, 0);
     }
 
-    /// Appends batches that were validated before. Where `flush.messages` or `flush.ms` is reached,
-    /// a flush begins soon, and one flush serves all that have come until then: see
+    /// Appends batches that have already been validated. If `flush.messages` or `flush.ms` is
+    /// reached, a flush is scheduled that covers all appends made before it starts; see
     /// [#settledOffset].
     ///
-    /// @param records whole batches of magic 2 in the readable bytes, not retained; their base
-    ///   offsets and leader epochs are written into this buffer, unless the origin is
-    ///   [AppendOrigin#RAFT_LEADER], whose batches bring theirs
-    /// @param guard from [#startVerification], for the first batch of a transaction
-    /// @param transactionVersion of the coordinator's protocol, for markers; else 0
+    /// @param records complete magic 2 batches in the readable bytes; not retained. Base offsets
+    ///   and leader epochs are written into this buffer, unless the origin is
+    ///   [AppendOrigin#RAFT_LEADER], whose batches already have them
+    /// @param guard the guard from [#startVerification], for the first batch of a transaction
+    /// @param transactionVersion the coordinator's transaction version for markers, otherwise 0
     public AppendOutcome appendAsLeader(
             ByteBuf records,
             int leaderEpoch,
@@ -304,12 +306,12 @@ public final class PartitionLog {
         }
     }
 
-    /// Appends what the leader has, with its offsets and epochs; a batch cut off at the end is left
-    /// out. A batch whose CRC is wrong refuses all. Where `flush.messages` or `flush.ms` is
-    /// reached, a flush begins soon, and the leader must not be told of the records before
-    /// [#settledOffset] says so.
+    /// Appends batches fetched from the leader, keeping their offsets and epochs. An incomplete
+    /// last batch is ignored; a CRC mismatch in any batch rejects the whole append. If
+    /// `flush.messages` or `flush.ms` is reached, a flush is scheduled, and the records must not be
+    /// acknowledged to the leader until [#settledOffset] passes them.
     ///
-    /// @param records batches in the readable bytes, not retained, not changed
+    /// @param records batches in the readable bytes; neither retained nor modified
     public AppendOutcome appendAsFollower(ByteBuf records) {
         var append = new Append(records, AppendOrigin.REPLICATION);
         AppendOutcome.Rejected corrupt = append.checkSound();
@@ -338,23 +340,23 @@ public final class PartitionLog {
         return outcome;
     }
 
-    /// Begins the verification of a transaction with its coordinator.
+    /// Starts verifying a transaction with its coordinator.
     ///
-    /// @param sequence of the first record to come
-    /// @param epochBumps whether the producer's epoch rises with every transaction (KIP-890)
+    /// @param sequence the sequence number of the first record to be appended
+    /// @param epochBumps whether the producer epoch is bumped with every transaction (KIP-890)
     public VerificationStart startVerification(
             long producerId, short epoch, int sequence, boolean epochBumps) {
         return state.producers.startVerification(
                 producerId, epoch, sequence, epochBumps, state.environment.clock().wallMs());
     }
 
-    /// Notes that `epoch` begins at `startOffset`: a new leader does so before its first append. It
-    /// is durable when the first record in it is.
+    /// Records that `epoch` starts at `startOffset`. A new leader calls this before its first
+    /// append. The epoch becomes durable with its first record.
     public void assignEpoch(int epoch, long startOffset) {
         state.changeEpochs(epochs -> epochs.assign(epoch, startOffset));
     }
 
-    /// Starts a new segment, unless the active one is empty.
+    /// Rolls a new segment, unless the active one is empty.
     public void roll() {
         state.lock.lock();
         try {
@@ -367,18 +369,18 @@ public final class PartitionLog {
         }
     }
 
-    // --- reading ---------------------------------------------------------------------------------
+    // --- Reading ---------------------------------------------------------------------------------
 
-    /// Reads from an offset on.
+    /// Reads records starting at `fromOffset`.
     ///
-    /// @param maxBytes the most to give; a slice may end within a batch
-    /// @param atLeastOneBatch give the first batch even if it is longer
-    /// @return a slice, which the caller releases, empty when there is nothing up to the bound; or
-    ///   out of range
+    /// @param maxBytes the maximum number of bytes to return; a slice may end inside a batch
+    /// @param atLeastOneBatch whether to return the first batch even if it exceeds `maxBytes`
+    /// @return a slice that the caller must release, empty if there are no records below the bound,
+    ///   or [LogRead.OutOfRange]
     public LogRead read(long fromOffset, int maxBytes, ReadBound bound, boolean atLeastOneBatch) {
         try {
             if (state.health.isClosed()) {
-                throw new LogFailureException(state.directory, "is closed", null);
+                throw new LogFailureException(state.directory, "the log is closed", null);
             }
             return reader.read(fromOffset, maxBytes, bound, atLeastOneBatch);
         } catch (IOException e) {
@@ -386,53 +388,54 @@ public final class PartitionLog {
         }
     }
 
-    /// Finds the first record whose timestamp is at least the one asked for.
+    /// Finds the first record whose timestamp is at least `timestampMs`.
     ///
-    /// @param timestampMs epoch ms, or one of [OffsetForTime]
-    /// @return null when there is none
-    /// @throws dev.odradek.wire.record.OversizedRecordException when the search meets a record
-    ///   above `max.decompressed.message.bytes`
+    /// @param timestampMs epoch ms, or a constant of [OffsetForTime]
+    /// @return null if no record matches
+    /// @throws dev.odradek.wire.record.OversizedRecordException if the search reaches a record
+    ///   larger than `max.decompressed.message.bytes`
     public @Nullable TimestampOffset offsetForTimestamp(long timestampMs) {
         try {
             return timestamps.find(timestampMs);
         } catch (IOException e) {
-            throw state.health.failedToRead("look-up of time " + timestampMs, e);
+            throw state.health.failedToRead("lookup of timestamp " + timestampMs, e);
         }
     }
 
-    /// When the batch was written that has the record at an offset, or the next one.
+    /// Returns the timestamp of the batch that contains `offset`, or of the next batch.
     ///
-    /// @return epoch ms; -1 when there is none, or it does not say
+    /// @return epoch ms, or -1 if there is no such batch or it has no timestamp
     public long timestampAt(long offset) {
         try {
             return timestamps.at(offset);
         } catch (IOException e) {
-            throw state.health.failedToRead("look-up of the time at offset " + offset, e);
+            throw state.health.failedToRead("lookup of the timestamp at offset " + offset, e);
         }
     }
 
-    /// Where a leader epoch ended here.
+    /// Returns the end offset of a leader epoch in this log.
     ///
-    /// @return null when the epoch is later than all known, or nothing is known
+    /// @return null if the epoch is later than all known epochs, or no epochs are known
     public @Nullable EpochEndOffset endOffsetForEpoch(int epoch) {
-        // In this order: an epoch begins before the log's end passes its first record.
+        // Read the log end offset first: an epoch starts before the log end offset passes its first
+        // record.
         long end = state.end.offset();
         return state.epochs.endOffsetFor(epoch, end);
     }
 
-    // --- offsets that move -----------------------------------------------------------------------
+    // --- Offset updates and truncation -----------------------------------------------------------
 
-    /// Raises the high watermark; never beyond the log's end.
+    /// Advances the high watermark, at most to the log end offset.
     ///
-    /// @return whether it rose
+    /// @return whether the high watermark advanced
     public boolean highWatermark(long offset) {
         return state.raiseHighWatermark(offset);
     }
 
-    /// Deletes the records below `offset` for readers; segments that hold nothing else go with the
+    /// Advances the log start offset to `offset`. Segments entirely below it are deleted by the
     /// next retention check.
     ///
-    /// @return NONE, or OFFSET_OUT_OF_RANGE when it is above the high watermark
+    /// @return NONE, or OFFSET_OUT_OF_RANGE if `offset` is above the high watermark
     public ErrorCode deleteRecordsBefore(long offset) {
         boolean rose;
         synchronized (state.producers) {
@@ -443,14 +446,14 @@ public final class PartitionLog {
             rose = state.raiseStartOffset(offset);
         }
         if (rose) {
-            log.info("{} starts at offset {}", state.topicPartition, offset);
+            log.info("Incremented log start offset to {} for {}", offset, state.topicPartition);
         }
         return ErrorCode.NONE;
     }
 
-    /// Drops the records at or above `offset`.
+    /// Removes the records at or above `offset`.
     ///
-    /// @return whether there were any
+    /// @return whether any records were removed
     public boolean truncateTo(long offset) {
         boolean cuts = offset < state.end.offset();
         if (cuts) {
@@ -463,14 +466,14 @@ public final class PartitionLog {
         return changed;
     }
 
-    /// Before a truncation, so that a crash within it leaves no checkpoint that is wrong; and after
-    /// it, since somebody may have written what was true until then. Without a lock: who writes
-    /// checkpoints looks at logs.
+    /// Called before a truncation, so that a crash during it leaves no invalid checkpoint, and
+    /// again after it, because a concurrent checkpoint may have written the old offsets. No lock
+    /// may be held, because the checkpoint writer inspects the logs.
     private void lowerCheckpoints(long offset) {
         try {
             checkpoints.truncated(offset);
         } catch (IOException e) {
-            throw state.health.failed("noting a truncation to offset " + offset, e);
+            throw state.health.failed("checkpointing the truncation to offset " + offset, e);
         }
     }
 
@@ -481,16 +484,13 @@ public final class PartitionLog {
             state.truncating(true);
             state.health.checkWritable();
             if (offset >= state.end.offset()) {
-                // An epoch that began here without writing anything may be another's by now.
+                // An epoch that started here without any records may have been superseded.
                 trimmer.truncateEpochs(state.end.offset());
                 return false;
             }
             if (offset < state.highWatermark) {
                 log.warn(
-                        "{} is truncated to offset {}, below its high watermark {}",
-                        state.topicPartition,
-                        offset,
-                        state.highWatermark);
+                        "Truncating {} to offset {} below high watermark {}", state.topicPartition, offset, state.highWatermark);
             }
             if (offset < state.segments.first().baseOffset()) {
                 trimmer.restartAt(offset);
@@ -507,7 +507,7 @@ public final class PartitionLog {
         }
     }
 
-    /// Drops everything; the next record has `offset`.
+    /// Removes all records and starts the log again at `offset`.
     public void truncateFullyAndStartAt(long offset) {
         lowerCheckpoints(offset);
         restartAt(offset);
@@ -522,7 +522,7 @@ public final class PartitionLog {
             state.health.checkWritable();
             trimmer.restartAt(offset);
         } catch (IOException e) {
-            throw state.health.failedHalfway("truncation of everything", e);
+            throw state.health.failedHalfway("full truncation", e);
         } finally {
             state.truncating(false);
             state.lock.unlock();

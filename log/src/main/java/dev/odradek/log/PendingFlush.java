@@ -2,14 +2,14 @@ package dev.odradek.log;
 
 import java.io.IOException;
 
-/// A flush of one log whose files somebody else forces, together with those of other logs.
+/// A flush of one log whose files the caller syncs, together with those of other logs.
 public final class PendingFlush {
     private final LogFlush flush;
     private final LogFlush.Round round;
     private final EpochFile epochFile;
     private final boolean hasEpochs;
 
-    /// Writes, unforced, the leader epochs that go with the records.
+    /// Stages the leader epochs of the flushed records, without syncing them.
     PendingFlush(LogFlush flush, LogFlush.Round round, EpochFile epochFile) throws IOException {
         this.flush = flush;
         this.round = round;
@@ -17,17 +17,17 @@ public final class PendingFlush {
         this.hasEpochs = epochFile.stage();
     }
 
-    /// Whether leader epochs go with it: once they are forced, [#commitEpochs] is to follow.
+    /// Whether leader epochs were staged. If so, call [#commitEpochs] once they are synced.
     public boolean hasEpochs() {
         return hasEpochs;
     }
 
-    /// Puts the leader epochs in place; they count when the directory is forced.
+    /// Moves the staged leader epochs into place. They are durable once the directory is synced.
     public void commitEpochs() throws IOException {
         epochFile.commit();
     }
 
-    /// Everything that it set out for is on the device.
+    /// Records that everything in this flush is durable.
     public void complete() {
         flush.complete(round);
     }

@@ -1,11 +1,11 @@
 package dev.odradek.log;
 
-/// Up to where a read may go.
+/// The upper bound of a read.
 public enum ReadBound {
-    /// Everything: followers, coordinators loading, the quorum.
+    /// The log end offset. Used by followers, loading coordinators and the metadata quorum.
     LOG_END,
-    /// What every in-sync replica has: consumers.
+    /// The high watermark. Used by `read_uncommitted` consumers.
     HIGH_WATERMARK,
-    /// What is also decided: consumers of committed data.
+    /// The last stable offset. Used by `read_committed` consumers.
     LAST_STABLE
 }

@@ -3,19 +3,19 @@ package dev.odradek.log;
 import dev.odradek.log.LogState.Place;
 import org.jspecify.annotations.Nullable;
 
-/// Where the last reads of a log ended: there their readers go on, and other readers end there,
-/// too. Spares them the look into the file that an offset otherwise takes.
+/// Caches the file positions at which recent reads ended. The same readers continue there and other
+/// readers end there, so the cache saves a file lookup per offset.
 ///
-/// Threads: any. Of places that are added at the same time some may be forgotten.
+/// Threads: any. Concurrent additions may be lost.
 final class RecentPlaces {
     private static final int COUNT_MAX = 8;
     private static final Place[] NONE = {};
 
-    /// The newest first; never written to once it is here.
+    /// Newest first. The array is never modified after publication.
     private volatile Place[] places = NONE;
 
-    /// @param truncations of the log, now
-    /// @return null when the place is not known, or not true any more
+    /// @param truncations the log's current truncation count
+    /// @return null if the offset is not cached or the entry is stale
     @Nullable Place find(long offset, int truncations) {
         for (Place place : places) {
             if (place.offset() == offset) {

@@ -2,9 +2,9 @@ package dev.odradek.log;
 
 import dev.odradek.wire.codec.RecordBytes;
 
-/// Records in a response that hold something until they are sent. The framework releases them,
-/// once, from the connection's event loop; those of no bytes must not hold anything.
+/// Records in a response that hold a resource until they are sent. The framework releases them
+/// exactly once, on the connection's event loop. Empty records must not hold a resource.
 public interface ReleasableRecords extends RecordBytes {
-    /// Gives back what the records hold; they are not read afterwards.
+    /// Releases the resource. The records must not be read afterwards.
     void release();
 }

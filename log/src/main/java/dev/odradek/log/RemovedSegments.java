@@ -10,9 +10,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes segments that are no longer part of a log off the disk: first they are renamed to
-/// `.deleted`, and after `file.delete.delay.ms`, when no slow reader can want them any more,
-/// deleted.
+/// Deletes the files of segments that were removed from a log. They are renamed to `.deleted`
+/// first, and deleted after `file.delete.delay.ms`, which gives slow readers time to finish.
 final class RemovedSegments {
     private static final Logger log = LoggerFactory.getLogger(RemovedSegments.class);
 
@@ -22,7 +21,7 @@ final class RemovedSegments {
         this.state = state;
     }
 
-    /// @param segments out of the log's list already
+    /// @param segments segments already removed from the log's segment list
     void remove(List<Segment> segments) throws IOException {
         state.undeletedSegments.addAndGet(segments.size());
         for (Segment segment : segments) {
@@ -33,8 +32,8 @@ final class RemovedSegments {
         deleteLater(segments);
     }
 
-    /// Renames the files of segments that the cleaner has made one of; the snapshot of the
-    /// producers at the beginning of the first stays that of the new one.
+    /// Renames the files of segments that the cleaner has merged. The producer state snapshot of
+    /// the first segment is kept for the new segment.
     void markReplaced(List<Segment> segments) throws IOException {
         state.undeletedSegments.addAndGet(segments.size());
         for (Segment segment : segments) {
@@ -46,7 +45,8 @@ final class RemovedSegments {
         }
     }
 
-    /// Deletes what was renamed; nothing when the partition was renamed, too, meanwhile.
+    /// Schedules deletion of the renamed files. The deletion has no effect if the partition
+    /// directory is renamed in the meantime.
     void deleteLater(List<Segment> segments) {
         List<Long> offsets = segments.stream().map(Segment::baseOffset).toList();
         state.environment
@@ -63,8 +63,8 @@ final class RemovedSegments {
                 try {
                     state.environment.disk().delete(file);
                 } catch (IOException e) {
-                    // The next start deletes it.
-                    log.warn("Deleting {} failed: {}", file, e.toString());
+                    // The next startup deletes the file.
+                    log.warn("Failed to delete {}; it will be deleted at the next startup: {}", file, e.toString());
                     deleted = false;
                 }
             }

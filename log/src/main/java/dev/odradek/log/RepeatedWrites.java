@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes over itself what an earlier process has written and not flushed. The device may have
-/// refused some of that, and the process may have died before it could leave word: memory still has
-/// it, but a flush alone would write nothing and succeed.
+/// Rewrites in place the data that an earlier process wrote but did not flush. Writeback of that
+/// data may have failed, and the process may have died before it could record the failure. The page
+/// cache then still has the data, but a flush alone would write nothing and succeed.
 ///
-/// It holds the log's lock for a part of a file at a time, and asks each time whether the file is
-/// still the log's: others may truncate, delete or clean meanwhile.
+/// The log's lock is held for one chunk of a file at a time. Each chunk first checks that the file
+/// still belongs to the log, because truncation, deletion or compaction may run in between.
 final class RepeatedWrites {
     private final LogState state;
 
@@ -22,11 +22,11 @@ final class RepeatedWrites {
         this.state = state;
     }
 
-    /// What is written again of a file.
+    /// The byte range of a file to rewrite.
     private record Stretch(FileLease lease, long from, long until) {}
 
-    /// @param offset of the first batch that is written again
-    /// @param sealed whether the indexes count, too
+    /// @param offset the offset of the first batch to rewrite
+    /// @param sealed whether to rewrite the indexes too
     void repeat(Segment segment, long offset, boolean sealed) throws IOException {
         List<Stretch> stretches = new ArrayList<>();
         try {
@@ -72,7 +72,8 @@ final class RepeatedWrites {
         } while (bytes > 0);
     }
 
-    /// @return bytes of the part; 0 at the end, which may have come nearer meanwhile
+    /// @return the number of bytes rewritten, or 0 at the end of the range or of a file that has
+    ///   shrunk
     private int repeatPart(Segment segment, Stretch stretch, ByteBuffer part, long at)
             throws IOException {
         state.lock.lock();

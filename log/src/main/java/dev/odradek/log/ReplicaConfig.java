@@ -1,10 +1,10 @@
 package dev.odradek.log;
 
-/// What the leader of a partition goes by.
+/// The replication settings used by a partition leader.
 ///
 /// @param minInsyncReplicas `min.insync.replicas`
 /// @param uncleanLeaderElection `unclean.leader.election.enable`
 public record ReplicaConfig(int minInsyncReplicas, boolean uncleanLeaderElection) {
-    /// Kafka's.
+    /// Kafka's defaults.
     public static final ReplicaConfig DEFAULTS = new ReplicaConfig(1, false);
 }

@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The segments of a log, by rising base offset, at least one. Immutable.
+/// The segments of a log, in ascending order of base offset. Immutable and never empty.
 ///
-/// @param all the last one is the active one
+/// @param all the segments; the last is the active segment
 record SegmentList(List<Segment> all) {
     SegmentList {
         all = List.copyOf(all);
@@ -30,8 +30,8 @@ record SegmentList(List<Segment> all) {
         return all.get(index);
     }
 
-    /// @return index of the last segment whose base offset is at most `offset`; -1 when there is
-    ///   none
+    /// Returns the index of the last segment whose base offset is at most `offset`, or -1 if no
+    /// segment qualifies.
     int floor(long offset) {
         int low = 0;
         int high = all.size();
@@ -46,7 +46,7 @@ record SegmentList(List<Segment> all) {
         return low - 1;
     }
 
-    /// The segment after that of `index`; null after the last.
+    /// Returns the segment after the one at `index`, or null if that is the last.
     @Nullable Segment after(int index) {
         return index + 1 < all.size() ? all.get(index + 1) : null;
     }
@@ -57,25 +57,25 @@ record SegmentList(List<Segment> all) {
         return new SegmentList(segments);
     }
 
-    /// Without the first `count`.
+    /// Returns a list without the first `count` segments.
     SegmentList withoutFirst(int count) {
         return new SegmentList(all.subList(count, all.size()));
     }
 
-    /// Only the first `count`.
+    /// Returns a list of only the first `count` segments.
     SegmentList firstOnly(int count) {
         return new SegmentList(all.subList(0, count));
     }
 
-    /// Whether `some` are successive ones of these, and none of them is the active one.
+    /// Whether the given segments are consecutive in this list and exclude the active segment.
     boolean hasSealed(List<Segment> some) {
         int at = Collections.indexOfSubList(all, some);
         return at >= 0 && at + some.size() < all.size();
     }
 
-    /// With one in the place of some.
+    /// Returns a list in which one segment replaces the given segments.
     ///
-    /// @param some [#hasSealed]
+    /// @param some segments that satisfy [#hasSealed]
     SegmentList replacing(List<Segment> some, Segment one) {
         int at = Collections.indexOfSubList(all, some);
         var segments = new ArrayList<Segment>(all.subList(0, at));

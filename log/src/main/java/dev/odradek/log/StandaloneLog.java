@@ -10,13 +10,13 @@ import dev.odradek.wire.codec.Uuid;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Opens the log that belongs to no log directory: the metadata log, which has no checkpoints. All
-/// of it is read again and checked, as Apache Kafka does.
+/// Opens the metadata log, which is not managed as part of a log directory and has no checkpoints.
+/// The whole log is read and validated, as in Apache Kafka.
 public final class StandaloneLog {
     private StandaloneLog() {}
 
-    /// @param directory the partition's; made when missing
-    /// @param topicId written to `partition.metadata` when there is none
+    /// @param directory the partition directory; created if missing
+    /// @param topicId written to `partition.metadata` if that file does not exist
     public static PartitionLog open(
             LogEnvironment environment,
             Path directory,
@@ -53,7 +53,7 @@ public final class StandaloneLog {
                         environment.disk(),
                         parent == null ? directory : parent,
                         directory);
-        // Whatever the device may have refused is written again by now.
+        // Recovery has rewritten any data whose writeback may have failed.
         health.markPageCache(false);
         return new PartitionLog(
                 environment,
@@ -66,7 +66,7 @@ public final class StandaloneLog {
                 recovered.rooted(false));
     }
 
-    /// Closes the log, and leaves word that the next start has nothing to write again.
+    /// Closes the log and records that the next startup has nothing to rewrite.
     public static void close(PartitionLog log) {
         log.upkeep().close();
         log.upkeep().markFlushed();

@@ -25,8 +25,8 @@ final class TimestampLookup {
         this.state = state;
     }
 
-    /// @param timestampMs epoch ms, or one of [OffsetForTime]
-    /// @return null when there is no such record
+    /// @param timestampMs epoch ms, or a constant of [OffsetForTime]
+    /// @return null if there is no such record
     @Nullable TimestampOffset find(long timestampMs) throws IOException {
         if (timestampMs == OffsetForTime.EARLIEST || timestampMs == OffsetForTime.EARLIEST_LOCAL) {
             long start = state.startOffset;
@@ -48,7 +48,7 @@ final class TimestampLookup {
                         ? findGreatest()
                         : findFirst(timestampMs);
             } catch (NoSuchFileException e) {
-                // The segment's files were taken away, or renamed: look at the newest list.
+                // The segment's files were deleted or renamed. Retry with the latest segment list.
                 if (attempt == ATTEMPTS) {
                     throw e;
                 }
@@ -57,8 +57,8 @@ final class TimestampLookup {
         }
     }
 
-    /// The greatest timestamp of the batch that reaches up to `offset` or beyond; -1 when there is
-    /// none.
+    /// Returns the maximum timestamp of the first batch that ends at or after `offset`, or -1 if
+    /// there is no such batch.
     long at(long offset) throws IOException {
         LogState.End end = state.end;
         SegmentList segments = state.segments;
@@ -73,7 +73,7 @@ final class TimestampLookup {
             if (found >= 0) {
                 return found;
             }
-            // Compaction has left nothing from there on in this segment.
+            // Compaction has removed the rest of this segment.
         }
         return -1;
     }
@@ -84,7 +84,7 @@ final class TimestampLookup {
         }
         FileLease lease = segment.leaseLog();
         if (lease == null) {
-            // Another segment has taken its place: the next one begins later.
+            // The segment was replaced. Skipping to the next one would miss records.
             throw new NoSuchFileException(segment.logFile().toString());
         }
         try {
@@ -110,7 +110,7 @@ final class TimestampLookup {
                 if (found != null) {
                     return found;
                 }
-                // The records that late were before the log's start.
+                // The matching records in this segment are below the log start offset.
             }
         }
         return null;
@@ -129,8 +129,8 @@ final class TimestampLookup {
                 : first(greatest, greatest.maxTimestamp().offset(), Long.MIN_VALUE, timestamp);
     }
 
-    /// The first record at or behind `startOffset` with at least the timestamp, in the batches from
-    /// the one indexed at or before `fromOffset` on.
+    /// Returns the first record at or after `startOffset` whose timestamp is at least
+    /// `timestampMs`. The scan starts at the batch indexed at or before `fromOffset`.
     private @Nullable TimestampOffset first(
             Segment segment, long fromOffset, long startOffset, long timestampMs)
             throws IOException {

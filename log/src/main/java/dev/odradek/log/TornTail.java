@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Removes the bytes that a failed write has left at the end of a segment. The append truncates the
-/// file, and a worker forces it.
+/// file, and a worker thread syncs it.
 ///
-/// Until then a power cut could restore those bytes. Part of a batch is harmless, because recovery
-/// drops it. A whole batch could reappear in the place of a later one, so in that case the log
+/// Until then a power failure could restore those bytes. Part of a batch is harmless, because
+/// recovery drops it. A whole batch could reappear in place of a later one, so in that case the log
 /// rejects appends until the truncation is durable.
 ///
 /// Threads: under the log's lock, except for [#force].
@@ -23,7 +23,8 @@ final class TornTail {
 
     private final LogState state;
     private final AtomicReference<@Nullable Cut> unforced = new AtomicReference<>();
-    // Segment that is not truncated yet, and the size of the first batch of the failed write.
+    // The segment that still has to be truncated, and the size of the first batch of the failed
+    // write.
     private @Nullable Segment torn;
     private int firstBatchBytes;
 
@@ -49,11 +50,11 @@ final class TornTail {
         Cut cut = unforced.get();
         if (cut != null && cut.ofWholeBatch()) {
             throw new LogFailureException(
-                    state.directory, "rejects appends until a failed write is undone", null);
+                    state.directory, "appends are rejected until a failed write is undone", null);
         }
     }
 
-    /// Truncates the segment, if that is still to be done.
+    /// Truncates the segment if a truncation is pending.
     void cut() throws IOException {
         Segment segment = torn;
         if (segment == null) {
@@ -78,7 +79,7 @@ final class TornTail {
         }
     }
 
-    /// Makes the last truncation durable, if it is not yet.
+    /// Makes the last truncation durable, unless it already is.
     void force() throws IOException {
         Cut cut = unforced.get();
         if (cut == null) {

@@ -1,9 +1,8 @@
-/// One partition's log on disk: [dev.odradek.log.PartitionLog] appends, reads and truncates.
-/// Whoever keeps the logs of a node gives it what it needs of the outside, see
-/// [dev.odradek.log.LogEnvironment].
+/// The on-disk log of one partition. [dev.odradek.log.PartitionLog] appends, reads and truncates.
+/// The owner of the logs supplies their dependencies in a [dev.odradek.log.LogEnvironment].
 ///
-/// Threads: a log's changes take its lock, its reads take none; blocking side work runs on the
-/// workers that it was given.
+/// Threads: changes to a log take its lock, reads do not. Blocking background work runs on the
+/// workers in the environment.
 @NullMarked
 package dev.odradek.log;
 

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The frame that all checkpoint files share:
+/// The format shared by all checkpoint files:
 ///
 /// ```
 /// 0                 version
-/// 2                 entries
-/// orders 0 17       one line each
+/// 2                 number of entries
+/// orders 0 17       one line per entry
 /// orders 1 4711
 /// ```
 ///
@@ -22,8 +22,8 @@ final class CheckpointText {
 
     private CheckpointText() {}
 
-    /// @return the fields of each entry; empty when the file is missing or empty
-    /// @throws CorruptCheckpointException when it is something else
+    /// @return the fields of each entry; empty if the file is missing or empty
+    /// @throws CorruptCheckpointException if the file is malformed
     static List<String[]> read(Disk disk, Path file, int fieldsPerEntry) throws IOException {
         if (!disk.exists(file)) {
             return List.of();
@@ -64,12 +64,12 @@ final class CheckpointText {
         disk.writeAtomically(file, content(entries));
     }
 
-    /// Writes what is to replace `file` beside it, forcing nothing.
+    /// Writes the replacement for `file` to a temporary file next to it, without syncing.
     static void stage(Disk disk, Path file, List<String> entries) throws IOException {
         disk.stage(file, content(entries), false);
     }
 
-    /// Replaces `file` by what was staged.
+    /// Replaces `file` with the staged file.
     static void commit(Disk disk, Path file) throws IOException {
         disk.rename(Disk.staged(file), file);
     }

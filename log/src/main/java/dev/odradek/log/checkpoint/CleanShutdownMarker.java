@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The file `.kafka_cleanshutdown`: `{"version":0,"brokerEpoch":42}`. It is the last thing that a
-/// clean stop writes into a log directory. A start deletes it before the first write that a crash
-/// could leave incomplete, so a start that fails earlier leaves it in place. Source: Kafka 4.3.1
+/// clean shutdown writes to a log directory. Startup deletes it before the first write that a crash
+/// could leave incomplete, so a startup that fails earlier leaves it in place. Source: Kafka 4.3.1
 /// CleanShutdownFileHandler.
 public final class CleanShutdownMarker {
     public static final String FILE_NAME = ".kafka_cleanshutdown";
@@ -26,8 +26,8 @@ public final class CleanShutdownMarker {
         return disk.exists(logDirectory.resolve(FILE_NAME));
     }
 
-    /// @return the broker epoch at the stop; empty when there is no file, or none in it (a file of
-    ///   a release before 3.8 is empty and still means a clean stop)
+    /// Returns the broker epoch at shutdown, or empty if the file is missing or has no epoch.
+    /// Releases before 3.8 write an empty file, which still indicates a clean shutdown.
     public static OptionalLong brokerEpoch(Disk disk, Path logDirectory) throws IOException {
         if (!exists(disk, logDirectory)) {
             return OptionalLong.empty();
@@ -44,10 +44,10 @@ public final class CleanShutdownMarker {
         }
     }
 
-    /// Writes the marker beside its place, durably; [#commit] is to follow.
+    /// Durably writes the marker to a temporary file. Call [#commit] next.
     ///
-    /// @param brokerEpoch -1 when the broker never registered
-    /// @return its content
+    /// @param brokerEpoch -1 if the broker never registered
+    /// @return the content of the marker
     public static byte[] stage(Disk disk, Path logDirectory, long brokerEpoch) throws IOException {
         String text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
@@ -55,19 +55,20 @@ public final class CleanShutdownMarker {
         return content;
     }
 
-    /// The stamp of what was staged, which it keeps as the marker.
+    /// Returns the stamp of the staged file, which does not change when the file becomes the
+    /// marker.
     public static FileStamp staged(Disk disk, Path logDirectory) throws IOException {
         return disk.stamp(Disk.staged(logDirectory.resolve(FILE_NAME)));
     }
 
-    /// Makes what was staged the marker, durably.
+    /// Durably renames the staged file to the marker.
     public static void commit(Disk disk, Path logDirectory) throws IOException {
         Path marker = logDirectory.resolve(FILE_NAME);
         disk.rename(Disk.staged(marker), marker);
         disk.syncDirectory(logDirectory);
     }
 
-    /// @return null when there is no marker
+    /// Returns the stamp of the marker, or null if there is no marker.
     public static @Nullable FileStamp stamp(Disk disk, Path logDirectory) throws IOException {
         return exists(disk, logDirectory) ? disk.stamp(logDirectory.resolve(FILE_NAME)) : null;
     }
@@ -76,7 +77,7 @@ public final class CleanShutdownMarker {
         return disk.read(logDirectory.resolve(FILE_NAME));
     }
 
-    /// Deletes the marker, durably: a power cut right after must not bring it back.
+    /// Durably deletes the marker, so that a power failure cannot bring it back.
     public static void delete(Disk disk, Path logDirectory) throws IOException {
         if (disk.delete(logDirectory.resolve(FILE_NAME))) {
             disk.syncDirectory(logDirectory);

@@ -14,8 +14,8 @@ public final class EpochCheckpoint {
 
     private EpochCheckpoint() {}
 
-    /// @return in the file's order; empty when there is no file
-    /// @throws CorruptCheckpointException when it is not such a file
+    /// @return the entries in file order; empty if the file does not exist
+    /// @throws CorruptCheckpointException if the file is malformed
     public static List<EpochEntry> read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         var entries = new ArrayList<EpochEntry>();
@@ -30,20 +30,20 @@ public final class EpochCheckpoint {
         return entries;
     }
 
-    /// Replaces the file; it is durable when this returns.
+    /// Durably replaces the file.
     public static void write(Disk disk, Path directory, List<EpochEntry> entries)
             throws IOException {
         CheckpointText.write(disk, directory.resolve(FILE_NAME), lines(entries));
     }
 
-    /// Writes what is to replace the file beside it, forcing nothing; [#commit] is to follow once
-    /// it is durable.
+    /// Writes the replacement to a temporary file, without syncing. Call [#commit] once that file
+    /// is durable.
     public static void stage(Disk disk, Path directory, List<EpochEntry> entries)
             throws IOException {
         CheckpointText.stage(disk, directory.resolve(FILE_NAME), lines(entries));
     }
 
-    /// Replaces the file by what was staged; durable once the directory is.
+    /// Replaces the file with the staged file. The change is durable once the directory is synced.
     public static void commit(Disk disk, Path directory) throws IOException {
         CheckpointText.commit(disk, directory.resolve(FILE_NAME));
     }

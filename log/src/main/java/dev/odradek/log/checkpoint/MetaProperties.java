@@ -9,23 +9,25 @@ import java.nio.file.Path;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/// The file `meta.properties` of a log directory: whose it is. Source: Kafka 4.3.1 MetaProperties.
+/// The file `meta.properties`, which identifies a log directory and its cluster and node. Source:
+/// Kafka 4.3.1 MetaProperties.
 ///
-/// @param version 0 (ZooKeeper times: `broker.id`) or 1 (`node.id`, all but the directory id there)
+/// @param version 0 (ZooKeeper mode, with `broker.id`) or 1 (with `node.id`; only the directory ID
+///   is optional)
 /// @param clusterId null only in version 0
 /// @param nodeId -1 only in version 0, where it may be missing
-/// @param directoryId null when the directory was formatted before Kafka 3.7
+/// @param directoryId null if the directory was formatted before Kafka 3.7
 public record MetaProperties(
         int version, @Nullable String clusterId, int nodeId, @Nullable Uuid directoryId) {
     public static final String FILE_NAME = "meta.properties";
 
-    /// The properties of a freshly formatted directory.
+    /// Returns the properties of a newly formatted directory.
     public static MetaProperties of(String clusterId, int nodeId, Uuid directoryId) {
         return new MetaProperties(1, clusterId, nodeId, directoryId);
     }
 
-    /// @return null when the directory is not formatted
-    /// @throws CorruptCheckpointException when the file is not what it must be
+    /// @return null if the directory is not formatted
+    /// @throws CorruptCheckpointException if the file is malformed
     public static @Nullable MetaProperties read(Disk disk, Path logDirectory) throws IOException {
         Path file = logDirectory.resolve(FILE_NAME);
         if (!disk.exists(file)) {
@@ -52,13 +54,13 @@ public record MetaProperties(
         return new MetaProperties(version, clusterId, nodeId, directoryId(file, properties));
     }
 
-    /// Replaces the file; it is durable when this returns.
+    /// Durably replaces the file.
     public void write(Disk disk, Path logDirectory) throws IOException {
         disk.writeAtomically(
                 logDirectory.resolve(FILE_NAME), text().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// The content of the file.
+    /// Returns the content of the file.
     public String text() {
         var text = new StringBuilder("#\n");
         if (clusterId != null) {
@@ -95,7 +97,7 @@ public record MetaProperties(
         try {
             return Uuid.parse(text.strip());
         } catch (IllegalArgumentException e) {
-            throw new CorruptCheckpointException(file, 1, "directory.id as an id", text);
+            throw new CorruptCheckpointException(file, 1, "a valid directory.id", text);
         }
     }
 }

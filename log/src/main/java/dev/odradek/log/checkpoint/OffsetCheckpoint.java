@@ -12,13 +12,13 @@ import java.util.Map;
 /// A file with one offset per partition of a log directory. Source: Kafka 4.3.1
 /// OffsetCheckpointFile.
 public enum OffsetCheckpoint {
-    /// Up to here the log was on the device.
+    /// The offset below which the log has been flushed.
     RECOVERY_POINT("recovery-point-offset-checkpoint"),
-    /// Where the log starts, if not at its first segment.
+    /// The log start offset, if it differs from the base offset of the first segment.
     LOG_START("log-start-offset-checkpoint"),
     /// The high watermark.
     HIGH_WATERMARK("replication-offset-checkpoint"),
-    /// Up to here the cleaner has cleaned.
+    /// The offset up to which the log has been compacted.
     CLEANER("cleaner-offset-checkpoint");
 
     private final String fileName;
@@ -31,8 +31,8 @@ public enum OffsetCheckpoint {
         return fileName;
     }
 
-    /// @return offset by partition; empty when there is no file
-    /// @throws CorruptCheckpointException when it is not such a file
+    /// @return the offsets by partition; empty if the file does not exist
+    /// @throws CorruptCheckpointException if the file is malformed
     public Map<TopicPartition, Long> read(Disk disk, Path logDirectory) throws IOException {
         Path file = logDirectory.resolve(fileName);
         var offsets = new HashMap<TopicPartition, Long>();
@@ -46,7 +46,7 @@ public enum OffsetCheckpoint {
         return offsets;
     }
 
-    /// Replaces the file; it is durable when this returns.
+    /// Durably replaces the file.
     public void write(Disk disk, Path logDirectory, Map<TopicPartition, Long> offsets)
             throws IOException {
         List<String> lines = new ArrayList<>(offsets.size());

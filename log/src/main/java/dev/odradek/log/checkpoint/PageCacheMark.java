@@ -8,25 +8,27 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// `.odradek-page-cache` in a log directory: which boot of the kernel, mount, device and inode the
-/// process that used it last saw. If they are the same still, that process may have died, and what
-/// it wrote is there all the same; so only tails are checked. Kafka does not look at the file.
+/// The file `.odradek-page-cache` in a log directory. It records the kernel boot, mount, device and
+/// inode seen by the last process that used the directory. If they are unchanged, everything that
+/// process wrote is still readable even if it crashed, so recovery only checks the tails of the
+/// logs. Kafka ignores the file.
 ///
-/// Where the device has refused something, the file says that instead: then memory may hold what is
-/// not on the device, and no sync would write it. The process may have died before it could say so.
+/// After a failed write, the file records the failure instead: the page cache may then hold data
+/// that is not on disk and that no sync would write. The process may also die before it can record
+/// this.
 ///
-/// The file need not be durable: a crash that could take it away has changed what it says.
+/// The file need not be durable, because any crash that could lose it also invalidates its content.
 public final class PageCacheMark {
     private static final String FILE_NAME = ".odradek-page-cache";
     private static final int BYTES_MAX = 4096;
     private static final String WRITES_FAILED = "writes failed";
     private static final String ALL_FLUSHED = "all flushed";
-    // What every [Disk#incarnation] begins with.
+    // The prefix of every [Disk#incarnation].
     private static final String INCARNATION = "boot ";
 
     private PageCacheMark() {}
 
-    /// Whether everything written before in `directory` can be read back, flushed or not.
+    /// Whether everything previously written in `directory` can be read back, flushed or not.
     public static boolean holds(Disk disk, Path directory) throws IOException {
         String now = disk.incarnation(directory);
         return now != null && now.equals(content(disk, directory));
@@ -42,9 +44,9 @@ public final class PageCacheMark {
                 : new String(disk.read(file), StandardCharsets.UTF_8);
     }
 
-    /// Whether memory may have what the device has refused: unless all was flushed, or the kernel
-    /// or the mount is another one now. A damaged mark, as it may be where writes fail, proves
-    /// neither.
+    /// Whether the page cache may hold data whose writeback failed. This is ruled out only if
+    /// everything was flushed, or the kernel boot or the mount has changed. A corrupt mark, which
+    /// failing writes can cause, proves neither.
     public static boolean mayHideRefused(Disk disk, Path directory) throws IOException {
         String then = content(disk, directory);
         if (then == null || !then.startsWith(INCARNATION)) {
@@ -54,8 +56,8 @@ public final class PageCacheMark {
         return now == null || now.equals(then);
     }
 
-    /// Notes what is true now. A mark that says so already is left as it is: whoever dies between
-    /// two writes of it is not trusted.
+    /// Records the current incarnation. An up-to-date mark is not rewritten, because a crash during
+    /// the rewrite would leave it untrusted.
     public static void write(Disk disk, Path directory) throws IOException {
         if (holds(disk, directory)) {
             return;
@@ -68,12 +70,12 @@ public final class PageCacheMark {
         write(disk, directory, now);
     }
 
-    /// The next start is to check everything, and to write again what was not flushed.
+    /// Records that the next startup must verify and rewrite all unflushed data.
     public static void writesFailed(Disk disk, Path directory) throws IOException {
         write(disk, directory, WRITES_FAILED);
     }
 
-    /// Everything in the directory is on the device.
+    /// Records that everything in the directory has been flushed.
     public static void allFlushed(Disk disk, Path directory) throws IOException {
         write(disk, directory, ALL_FLUSHED);
     }

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The file `partition.metadata`, which binds a partition's directory to a topic id:
+/// The file `partition.metadata`, which binds a partition directory to a topic ID:
 ///
 /// ```
 /// version: 0
@@ -23,8 +23,8 @@ public final class PartitionMetadata {
 
     private PartitionMetadata() {}
 
-    /// @return null when there is no file
-    /// @throws CorruptCheckpointException when it is not such a file
+    /// @return the topic ID, or null if the file does not exist
+    /// @throws CorruptCheckpointException if the file is malformed
     public static @Nullable Uuid read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (!disk.exists(file)) {
@@ -46,22 +46,22 @@ public final class PartitionMetadata {
         } catch (IllegalArgumentException e) {
             // Reported below, with the line.
         }
-        throw new CorruptCheckpointException(file, 2, "topic_id: and an id", lines[1]);
+        throw new CorruptCheckpointException(file, 2, "a valid topic_id", lines[1]);
     }
 
-    /// Writes the file; it is durable when this returns.
+    /// Durably writes the file.
     public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
         disk.writeAtomically(directory.resolve(FILE_NAME), content(topicId));
     }
 
-    /// Writes the file into a directory that has none, and forces nothing: a crash leaves all of
-    /// it, none, or what cannot be read.
+    /// Creates the file without syncing it. After a crash it may be complete, missing or
+    /// unreadable.
     public static void writeUnforced(Disk disk, Path directory, Uuid topicId) throws IOException {
         Path path = directory.resolve(FILE_NAME);
         try (DiskFile file = disk.open(path, Disk.Access.CREATE)) {
             file.write(ByteBuffer.wrap(content(topicId)), 0);
         } catch (IOException e) {
-            // Half a file would keep Apache Kafka from starting on the directory.
+            // A partial file would prevent Apache Kafka from starting on the directory.
             try {
                 disk.delete(path);
             } catch (IOException deleteFailure) {
@@ -75,9 +75,9 @@ public final class PartitionMetadata {
         return ("version: 0\ntopic_id: " + topicId).getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Makes the file durable, but not its name; where there is none, there is nothing to do.
+    /// Syncs the file, but not its directory entry. Does nothing if the file does not exist.
     ///
-    /// @param mayHideRefused whether the device may have refused it though memory still has it
+    /// @param mayHideRefused whether the page cache may hold content whose writeback failed
     public static void force(Disk disk, Path directory, boolean mayHideRefused) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         try {
@@ -87,11 +87,11 @@ public final class PartitionMetadata {
                 disk.force(file);
             }
         } catch (NoSuchFileException e) {
-            // A directory of a release without topic ids.
+            // The directory was created by a release without topic IDs.
         }
     }
 
-    /// Deletes the file, durably.
+    /// Durably deletes the file.
     public static void delete(Disk disk, Path directory) throws IOException {
         disk.delete(directory.resolve(FILE_NAME));
         disk.syncDirectory(directory);

@@ -8,18 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/// `.odradek-broker-epoch` in a log directory: under which epoch the broker that uses it is
-/// registered, as decimal digits. When its process alone dies, the next one can say whose records
-/// it has, as after a clean stop. Kafka does not look at the file.
+/// The file `.odradek-broker-epoch` in a log directory, which holds the epoch of the broker's
+/// registration in decimal. After a crash of only the process, it lets the next process report its
+/// previous broker epoch, as after a clean shutdown. Kafka ignores the file.
 ///
-/// The file need not be durable: it counts only beside a [PageCacheMark] that holds.
+/// The file need not be durable, because it is used only together with a valid [PageCacheMark].
 public final class RegisteredEpoch {
     private static final String FILE_NAME = ".odradek-broker-epoch";
     private static final int BYTES_MAX = 20;
 
     private RegisteredEpoch() {}
 
-    /// @return empty when there is none, or nothing that can be read as one
+    /// Returns the broker epoch, or empty if the file is missing or malformed.
     public static OptionalLong read(Disk disk, Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (!disk.exists(file) || disk.sizeBytes(file) > BYTES_MAX) {
@@ -33,7 +33,7 @@ public final class RegisteredEpoch {
         }
     }
 
-    /// Replaces what the file says.
+    /// Overwrites the file with `brokerEpoch`.
     public static void write(Disk disk, Path directory, long brokerEpoch) throws IOException {
         byte[] content = Long.toString(brokerEpoch).getBytes(StandardCharsets.UTF_8);
         try (DiskFile file = disk.open(directory.resolve(FILE_NAME), Disk.Access.WRITE)) {

@@ -4,12 +4,13 @@ import dev.odradek.base.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// `.odradek-truncating` in a partition's directory: a truncation has begun and is not yet durable.
-/// Where only the process dies in the middle of it, the next start would find a log that looks
-/// whole, append to it, and a later power cut could bring back what was cut off. So a log with this
-/// mark is recovered, and forced, as if the machine had died. Kafka does not look at the file.
+/// The file `.odradek-truncating` in a partition directory, which marks a truncation that has
+/// started but is not yet durable. Without it, after a process crash during the truncation the next
+/// startup would append to a seemingly intact log, and a later power failure could bring back the
+/// truncated records. A log with this mark is therefore recovered and synced as after a machine
+/// crash. Kafka ignores the file.
 ///
-/// The file need not be durable: after a power cut everything is checked anyway.
+/// The file need not be durable, because everything is verified after a power failure anyway.
 public final class TruncationMark {
     private static final String FILE_NAME = ".odradek-truncating";
 

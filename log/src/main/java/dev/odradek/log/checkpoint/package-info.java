@@ -1,8 +1,8 @@
-/// The small text files of a log directory: offset checkpoints, leader epoch checkpoint,
-/// partition.metadata, meta.properties, .kafka_cleanshutdown. All byte for byte Apache Kafka's; all
-/// replaced atomically.
+/// The small text files of a log directory: offset checkpoints, the leader epoch checkpoint,
+/// `partition.metadata`, `meta.properties` and `.kafka_cleanshutdown`. These match Apache Kafka's
+/// formats byte for byte and are replaced atomically.
 ///
-/// Threads: values and stateless readers and writers; callers see to it that one file has one
+/// Threads: only values and stateless readers and writers. Callers ensure that each file has one
 /// writer at a time.
 @NullMarked
 package dev.odradek.log.checkpoint;

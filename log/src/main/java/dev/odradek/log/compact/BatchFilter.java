@@ -13,19 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Says what survives of a batch, and writes it.
+/// Decides which records of a batch are retained, and writes them.
 ///
-/// | of the batch | what is written |
+/// | retained | output |
 /// | --- | --- |
-/// | all, and no tombstone or obsolete marker is without delete horizon | the batch as it is |
-/// | some | the same batch without the others: same offsets, producer, codec, leader epoch |
-/// | nothing, but it is a live producer's last or the last of this cleaning | its header |
-/// | nothing | nothing |
+/// | all, and no delete horizon has to be set | the unchanged batch |
+/// | some | the retained records, with the same offsets, producer, codec and leader epoch |
+/// | none, in the last batch of an active producer or of this cleaning | the batch header |
+/// | none | nothing |
 ///
-/// A record survives unless a newer one of its key was seen, it has no key, it was aborted, or it
-/// is a tombstone whose delete horizon has passed. The first cleaning that keeps a tombstone, or a
-/// marker of whose transaction nothing is left, sets the delete horizon of its batch:
-/// `delete.retention.ms` from then (KIP-534).
+/// A record is retained unless a later record has the same key, it has no key, it was aborted, or
+/// it is a tombstone whose delete horizon has passed. The first cleaning that retains a tombstone,
+/// or a marker whose transaction has no records left, sets the delete horizon of the batch to the
+/// current time plus `delete.retention.ms` (KIP-534).
 ///
 /// Source: Kafka 4.3.1 Cleaner.cleanInto, MemoryRecords.filterTo.
 final class BatchFilter implements AutoCloseable {
@@ -44,13 +44,13 @@ final class BatchFilter implements AutoCloseable {
     private final Map<Long, LastBatch> lastBatches;
     private boolean legacyTombstonesKept;
 
-    // Of the batch at hand.
+    // State of the current batch.
     private int recordsRead;
     private int recordsKept;
     private boolean tombstonesKept;
 
-    /// @param latestOffset up to which, including, the map knows the keys
-    /// @param lastBatches by producer: they must stay
+    /// @param latestOffset the last offset (inclusive) that the map covers
+    /// @param lastBatches the last batch of each producer, which must be retained
     BatchFilter(
             CleaningPlan plan,
             long latestOffset,
@@ -73,14 +73,15 @@ final class BatchFilter implements AutoCloseable {
         this.cursor = new RecordCursor(rules.decompressedBytesMax(), rules.recordBytesMax());
     }
 
-    /// Whether tombstones of magic 0 and 1, which know no delete horizon, stay for now.
+    /// Sets whether to retain tombstones of magic 0 and 1, which have no delete horizon.
     void keepLegacyTombstones(boolean kept) {
         legacyTombstonesKept = kept;
     }
 
-    /// Writes what survives of a batch to the writer index of `target`: one batch, or nothing.
+    /// Writes the retained part of a batch, either one batch or nothing, at the writer index of
+    /// `target`.
     ///
-    /// @param batch whole, the one after that of the last call
+    /// @param batch a complete batch that follows the one passed to the previous call
     void filter(RecordBatchView batch, ByteBuf target) {
         recordsRead = batch.recordCount();
         recordsKept = 0;
@@ -134,7 +135,8 @@ final class BatchFilter implements AutoCloseable {
         if (recordsKept == 0) {
             keepPlace(batch, target);
         } else if (needsHorizon) {
-            // Timestamps count from the horizon now: once more, from the first record on.
+            // Timestamp deltas are now relative to the horizon, so rebuild the batch from its first
+            // record.
             try (RecordBatchBuilder withHorizon = rebuild(batch, target, newHorizonMs)) {
                 keepSurvivors(batch, withHorizon);
                 withHorizon.finish();
@@ -221,8 +223,8 @@ final class BatchFilter implements AutoCloseable {
         target.writeBytes(batch.buffer(), batch.at(), batch.sizeBytes());
     }
 
-    /// Nothing is left of the batch; where its offsets or its sequence must stay known, its header
-    /// is.
+    /// Writes only the header of a batch with no retained records, if its offsets or sequence
+    /// number must be preserved.
     private void keepPlace(RecordBatchView batch, ByteBuf target) {
         if (batch.nextOffset() == roundEndOffset || isLastOfProducer(batch)) {
             EmptiedBatch.write(batch, target);

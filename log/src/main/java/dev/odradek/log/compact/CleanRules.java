@@ -2,10 +2,10 @@ package dev.odradek.log.compact;
 
 import dev.odradek.log.segment.SegmentConfig;
 
-/// The settings of a topic that cleaning acts on.
+/// The topic configs that apply to cleaning.
 ///
-/// @param deletes whether `cleanup.policy` has delete, too
-/// @param decompressedBytesMax the most that the records of one batch may decompress to
+/// @param deletes whether `cleanup.policy` also includes `delete`
+/// @param decompressedBytesMax the maximum decompressed size of the records in one batch
 /// @param recordBytesMax `max.decompressed.message.bytes`; a log with a larger compressed record is
 ///   not cleaned
 public record CleanRules(

@@ -6,39 +6,40 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// A log as the cleaner sees it. Thread-safe.
+/// The cleaner's view of a log. Thread-safe.
 public interface CleanableLog {
     TopicPartition topicPartition();
 
-    /// The settings as they are now.
+    /// Returns the current settings.
     CleanRules rules();
 
-    /// Whether its log directory is stalled. Does not block.
+    /// Whether the log directory is stalled. Does not block.
     boolean isStalled();
 
     LogSnapshot snapshot();
 
-    /// Whether nothing has happened since that makes what was read untrue: no truncation, no
-    /// closing, no failure.
+    /// Whether the snapshot is still valid: the log has not been truncated or closed and has not
+    /// failed.
     boolean isStillAs(LogSnapshot seen);
 
-    /// The last batches of the producers that are known, by producer id.
+    /// Returns the last batch of each known producer, by producer ID.
     Map<Long, LastBatch> lastBatches();
 
-    /// Makes everything durable that was appended by now.
+    /// Flushes everything appended so far.
     void makeDurable() throws IOException;
 
-    /// A segment with empty `.cleaned` files, not part of the log.
+    /// Creates a segment with empty `.cleaned` files that is not part of the log.
     Segment newCleaned(long baseOffset) throws IOException;
 
-    /// Puts a segment in the place of those it was made from, so that a crash at any moment leaves
-    /// either them or it.
+    /// Replaces segments with their cleaned copy, such that a crash at any point leaves either the
+    /// originals or the copy.
     ///
-    /// @param cleaned sealed, and durable, its name too
-    /// @param replaced successive ones of `seen`
-    /// @return false, and nothing has changed, when the log is no longer as it was seen or they are
-    ///   no longer part of it
-    /// @throws IOException when the disk failed: either nothing has changed and the new segment is
-    ///   deleted, or the log has failed, and its next opening finishes or undoes the swap
+    /// @param cleaned a sealed segment whose content and directory entries are durable
+    /// @param replaced consecutive segments of the snapshot
+    /// @return false, with nothing changed, if the snapshot is no longer valid or the segments are
+    ///   no longer part of the log
+    /// @throws IOException if the disk failed. Either nothing has changed and the new segment is
+    ///   deleted, or the log has failed and the swap is completed or rolled back when it is next
+    ///   opened
     boolean replace(LogSnapshot seen, Segment cleaned, List<Segment> replaced) throws IOException;
 }

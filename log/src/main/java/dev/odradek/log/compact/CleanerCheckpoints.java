@@ -4,11 +4,12 @@ import dev.odradek.wire.TopicPartition;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Up to where each log is clean, kept on disk. Thread-safe.
+/// The persisted offset up to which each log has been cleaned. Thread-safe.
 public interface CleanerCheckpoints {
-    /// @return null when the log was never cleaned
+    /// Returns the offset up to which the log is clean, or null if it was never cleaned.
     @Nullable Long cleanedUpTo(TopicPartition partition);
 
-    /// The log is clean up to `offset`; nothing changes when it is no longer as it was seen.
+    /// Records that the log is clean up to `offset`. Does nothing if the snapshot is no longer
+    /// valid.
     void cleaned(CleanableLog log, LogSnapshot seen, long offset) throws IOException;
 }

@@ -3,13 +3,13 @@ package dev.odradek.log.compact;
 import java.util.Collection;
 import java.util.List;
 
-/// The cleaner in figures, for metrics.
+/// A snapshot of the cleaner's state, for metrics.
 ///
-/// @param last the last finished cleaning of each slot
-/// @param dirtyRatioMax of the dirtiest log when a log was last chosen
-/// @param overdueMsMax by how much the most overdue record had passed `max.compaction.lag.ms` then
-/// @param msSinceLastChoice since a log was last looked for
-/// @param uncleanable logs that are set aside
+/// @param last the last completed cleaning of each slot
+/// @param dirtyRatioMax the highest dirty ratio when a log was last selected
+/// @param overdueMsMax the most by which any record exceeded `max.compaction.lag.ms` at that time
+/// @param msSinceLastChoice the time since the cleaner last looked for a log to clean
+/// @param uncleanable the logs marked as uncleanable
 public record CleanerFigures(
         List<CleaningStats> last,
         double dirtyRatioMax,
@@ -21,13 +21,13 @@ public record CleanerFigures(
         uncleanable = List.copyOf(uncleanable);
     }
 
-    /// The fullest table of keys, percent.
+    /// Returns the highest offset map utilization, in percent.
     public int bufferUtilizationPercentMax() {
         return (int)
                 (100 * last.stream().mapToDouble(CleaningStats::bufferUtilization).max().orElse(0));
     }
 
-    /// What was written of what was read, percent.
+    /// Returns the bytes written as a percentage of the bytes read.
     public int recopyPercent() {
         long read =
                 last.stream().mapToLong(stats -> stats.scannedBytes() + stats.readBytes()).sum();
@@ -35,7 +35,7 @@ public record CleanerFigures(
         return (int) (100.0 * written / Math.max(1, read));
     }
 
-    /// The longest cleaning, seconds.
+    /// Returns the duration of the longest cleaning, in seconds.
     public int cleanSecondsMax() {
         return (int) (last.stream().mapToLong(CleaningStats::elapsedMs).max().orElse(0) / 1000);
     }

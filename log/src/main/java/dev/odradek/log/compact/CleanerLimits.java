@@ -1,14 +1,14 @@
 package dev.odradek.log.compact;
 
-/// The node's settings for cleaning, in Kafka's units.
+/// The node's log cleaner settings, in Kafka's units.
 ///
 /// @param enabled `log.cleaner.enable`
-/// @param threads `log.cleaner.threads`: logs that are cleaned at one time
+/// @param threads `log.cleaner.threads`: the number of logs cleaned concurrently
 /// @param dedupeBufferBytes `log.cleaner.dedupe.buffer.size`, shared by all threads
-/// @param loadFactor `log.cleaner.io.buffer.load.factor`: how full that buffer may be
+/// @param loadFactor `log.cleaner.io.buffer.load.factor`: the maximum load of the dedupe buffer
 /// @param ioBufferBytes `log.cleaner.io.buffer.size`, shared by all threads
-/// @param ioBytesPerSecond `log.cleaner.io.max.bytes.per.second`, read and written, in sum
-/// @param backoffMs `log.cleaner.backoff.ms`: wait when there is nothing to clean
+/// @param ioBytesPerSecond `log.cleaner.io.max.bytes.per.second`, reads and writes combined
+/// @param backoffMs `log.cleaner.backoff.ms`: the wait when there is nothing to clean
 public record CleanerLimits(
         boolean enabled,
         int threads,
@@ -25,12 +25,12 @@ public record CleanerLimits(
                 true, 1, 128 * 1024 * 1024, 0.9, 512 * 1024, Double.MAX_VALUE, 15_000);
     }
 
-    /// What one thread may have for the keys it has seen.
+    /// Returns the size of one thread's offset map.
     long dedupeBytesPerThread() {
         return dedupeBufferBytes / Math.max(1, threads);
     }
 
-    /// What one thread reads, and writes, at once.
+    /// Returns the number of bytes that one thread reads or writes at a time.
     int chunkBytes() {
         return Math.max(IO_BUFFER_BYTES_MIN, ioBufferBytes / Math.max(1, threads) / 2);
     }

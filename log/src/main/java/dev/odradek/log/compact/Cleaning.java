@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One log is cleaned once, step by step, so that its owner may pause between two of them.
+/// One cleaning pass over one log. It runs in steps, so that the caller can pause between them.
 ///
-/// Owner: whoever makes the steps, one after the other.
+/// Not thread-safe: owned by the thread that runs the steps.
 final class Cleaning implements AutoCloseable {
     private final CleaningPlan plan;
     private final int chunkBytes;
@@ -21,11 +21,11 @@ final class Cleaning implements AutoCloseable {
     private @Nullable GroupRewrite rewrite;
     private List<List<Segment>> groups = List.of();
     private int groupIndex;
-    // Asked for before the first swap takes the segment away that tells it.
+    // Computed up front, because the first swap removes the segment that it is derived from.
     private final long legacyHorizonMs;
     private long cleanedUpTo;
 
-    /// @param hash with a secret of this process
+    /// @param hash a hash keyed with a secret of this process
     Cleaning(CleaningPlan plan, CleanerLimits limits, KeyHash hash) throws IOException {
         this.plan = plan;
         this.chunkBytes = limits.chunkBytes();
@@ -54,19 +54,19 @@ final class Cleaning implements AutoCloseable {
         return stats;
     }
 
-    /// Once all steps are done: the log is clean up to here.
+    /// Returns the offset up to which the log is clean. Valid once all steps are done.
     long cleanedUpTo() {
         return cleanedUpTo;
     }
 
-    /// Goes on a little.
+    /// Performs the next step.
     ///
-    /// @return false when the log is clean
-    /// @throws CleaningAbortedException when the log has changed so that it must be begun anew
-    /// @throws UncleanableLogException and other unchecked ones when it cannot be cleaned
+    /// @return false if the cleaning is complete
+    /// @throws CleaningAbortedException if the log has changed and the cleaning must start over
+    /// @throws UncleanableLogException or another unchecked exception if the log cannot be cleaned
     boolean step() throws IOException {
         if (!plan.log().isStillAs(plan.snapshot())) {
-            throw new CleaningAbortedException("the log was truncated, closed or has failed");
+            throw new CleaningAbortedException("the log was truncated or closed, or has failed");
         }
         try {
             return advance();
@@ -124,8 +124,8 @@ final class Cleaning implements AutoCloseable {
         long latest = scan.latestOffset();
         scan.close();
         keys = null;
-        // A record goes because of a newer one, a marker, or a later batch of its producer: a power
-        // cut must not take those when it is gone.
+        // A record is removed because of a later record, a marker, or a later batch of its
+        // producer. Flush those first, so that a power failure cannot lose them after the removal.
         Map<Long, LastBatch> lastBatches = plan.log().lastBatches();
         plan.log().makeDurable();
         cleanedUpTo = latest + 1;
@@ -140,18 +140,18 @@ final class Cleaning implements AutoCloseable {
 
     private void swap(GroupRewrite done) throws IOException {
         Segment cleaned = done.finish();
-        // From here on it is the log's: if the swap fails half way, it may be all that is left.
+        // The log now owns the segment: if the swap fails partway, it may be the only copy.
         done.handedOver(true);
         if (!plan.log().replace(plan.snapshot(), cleaned, done.group())) {
             done.handedOver(false);
-            throw new CleaningAbortedException("what was read is no longer part of the log");
+            throw new CleaningAbortedException("the source segments are no longer part of the log");
         }
         done.close();
         rewrite = null;
         groupIndex++;
     }
 
-    /// Throws away what is not part of the log yet.
+    /// Discards any output that is not yet part of the log.
     @Override
     public void close() throws IOException {
         try (var _ = map;

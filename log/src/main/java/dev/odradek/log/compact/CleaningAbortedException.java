@@ -1,6 +1,7 @@
 package dev.odradek.log.compact;
 
-/// The log has changed under a cleaning, or the cleaner stops: what was made so far is of no use.
+/// Thrown when the log changes during a cleaning or the cleaner shuts down. The partial result is
+/// discarded.
 final class CleaningAbortedException extends RuntimeException {
     CleaningAbortedException(String reason) {
         super(reason, null, false, false);

@@ -5,23 +5,23 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What cleaning a log would mean now.
+/// The range and size of the work if a log were cleaned now.
 ///
 /// ```
-///  |<------ clean ------>|<----- dirty ----->|<-- not to be cleaned yet -->|
+///  |<------ clean ------>|<----- dirty ----->|<------- uncleanable ------->|
 ///                 firstDirtyOffset   firstUncleanableOffset            end
 /// ```
 ///
-/// Not to be cleaned yet is the segment, and all behind it, that is appended to, that reaches the
-/// last stable offset, or whose youngest record is younger than `min.compaction.lag.ms`.
+/// The uncleanable part starts at the first segment that is active, reaches the last stable offset,
+/// or has a record newer than `min.compaction.lag.ms`.
 ///
 /// Source: Kafka 4.3.1 LogCleanerManager.cleanableOffsets, LogToClean.
 ///
-/// @param nowMs wall clock
-/// @param cleanBytes of the segments that begin before the first dirty offset
-/// @param dirtyBytes of the segments from the first dirty offset on that may be cleaned
-/// @param overdueMs by how much a dirty record is older than `max.compaction.lag.ms`; 0 if none is
-/// @param checkpointIsWrong whether the checkpoint was outside of the log
+/// @param nowMs wall-clock time
+/// @param cleanBytes the size of the segments that start before the first dirty offset
+/// @param dirtyBytes the size of the cleanable segments from the first dirty offset on
+/// @param overdueMs the time by which the oldest dirty record exceeds `max.compaction.lag.ms`, or 0
+/// @param checkpointIsWrong whether the checkpointed offset was outside the log
 record CleaningPlan(
         CleanableLog log,
         LogSnapshot snapshot,
@@ -34,7 +34,7 @@ record CleaningPlan(
         long overdueMs,
         boolean checkpointIsWrong) {
 
-    /// @param cleanedUpTo as checkpointed; null when it was not
+    /// @param cleanedUpTo the checkpointed offset, or null if the log has no checkpoint
     static CleaningPlan of(CleanableLog log, @Nullable Long cleanedUpTo, long nowMs)
             throws IOException {
         LogSnapshot snapshot = log.snapshot();
@@ -72,7 +72,7 @@ record CleaningPlan(
         return Long.MAX_VALUE;
     }
 
-    /// The beginning of the segment that holds `limit`.
+    /// Returns the base offset of the segment that contains `limit`.
     private static long wholeSegments(LogSnapshot snapshot, long limit) {
         List<Segment> rest = snapshot.sealedFrom(limit);
         return rest.isEmpty() ? snapshot.active().baseOffset() : rest.getFirst().baseOffset();
@@ -103,19 +103,20 @@ record CleaningPlan(
         return sum;
     }
 
-    /// Share of the log that is dirty, of what may be cleaned; from 0 to 1.
+    /// Returns the dirty bytes as a fraction of the clean and dirty bytes, from 0 to 1.
     double dirtyRatio() {
         long total = cleanBytes + dirtyBytes;
         return total == 0 ? 0 : (double) dirtyBytes / total;
     }
 
-    /// Whether the log is dirty enough, or dirty for too long.
+    /// Whether the log exceeds the minimum dirty ratio or the maximum compaction lag.
     boolean isWorthIt() {
         return dirtyBytes > 0
                 && (overdueMs > 0 || dirtyRatio() > rules.compaction().dirtyRatioMin());
     }
 
-    /// Tombstones of magic 0 and 1 stay in segments that were written after this time, epoch ms.
+    /// Returns the time, in epoch ms, after which a segment must have been modified to keep its
+    /// tombstones of magic 0 and 1.
     long legacyHorizonMs() throws IOException {
         List<Segment> clean = snapshot.between(0, firstDirtyOffset);
         return clean.isEmpty()
@@ -123,7 +124,7 @@ record CleaningPlan(
                 : clean.getLast().lastModifiedMs() - rules.compaction().deleteRetentionMs();
     }
 
-    /// More keys than this cannot come.
+    /// Returns an upper bound on the number of keys in the dirty part.
     long keysMax() {
         return firstUncleanableOffset - firstDirtyOffset;
     }

@@ -1,6 +1,6 @@
 package dev.odradek.log.compact;
 
-/// What one cleaning did. Owner: the cleaning; the results are read afterwards.
+/// The statistics of one cleaning. Written only by that cleaning and read after it has finished.
 public final class CleaningStats {
     long scannedBytes;
     long readBytes;
@@ -15,12 +15,12 @@ public final class CleaningStats {
 
     CleaningStats() {}
 
-    /// Of the dirty part, read for its keys.
+    /// Returns the bytes of the dirty part that were read to build the offset map.
     public long scannedBytes() {
         return scannedBytes;
     }
 
-    /// Of all that was copied from.
+    /// Returns the bytes read while rewriting segments.
     public long readBytes() {
         return readBytes;
     }
@@ -37,7 +37,8 @@ public final class CleaningStats {
         return recordsKept;
     }
 
-    /// Records without a key in the dirty part, which no compacted topic should have.
+    /// Returns the number of records without a key in the dirty part. A compacted topic should have
+    /// none.
     public long keylessRecords() {
         return keylessRecords;
     }
@@ -50,7 +51,7 @@ public final class CleaningStats {
         return segmentsMade;
     }
 
-    /// How full the table of keys was, from 0 to 1.
+    /// Returns the utilization of the offset map, from 0 to 1.
     public double bufferUtilization() {
         return bufferUtilization;
     }
@@ -59,28 +60,13 @@ public final class CleaningStats {
         return elapsedMs;
     }
 
-    /// All that went to and from the disk so far.
+    /// Returns the total bytes read and written so far.
     long movedBytes() {
         return scannedBytes + readBytes + writtenBytes;
     }
 
     @Override
     public String toString() {
-        return segmentsRead
-                + " segments into "
-                + segmentsMade
-                + ", "
-                + readBytes
-                + " bytes into "
-                + writtenBytes
-                + ", "
-                + recordsRead
-                + " records into "
-                + recordsKept
-                + ", "
-                + scannedBytes
-                + " bytes read for keys, in "
-                + elapsedMs
-                + " ms";
+        return segmentsRead + " segments into " + segmentsMade + ", " + readBytes + " bytes into " + writtenBytes + ", " + recordsRead + " records into " + recordsKept + ", " + scannedBytes + " bytes scanned for the offset map, in " + elapsedMs + " ms";
     }
 }

@@ -1,8 +1,8 @@
 package dev.odradek.log.compact;
 
-/// When a log is cleaned, and what stays.
+/// The topic configs that control when a log is compacted and what is retained.
 ///
-/// @param enabled whether `cleanup.policy` has compact
+/// @param enabled whether `cleanup.policy` includes `compact`
 /// @param deleteRetentionMs `delete.retention.ms`
 /// @param lagMinMs `min.compaction.lag.ms`
 /// @param lagMaxMs `max.compaction.lag.ms`
@@ -13,7 +13,7 @@ public record CompactionConfig(
         long lagMinMs,
         long lagMaxMs,
         double dirtyRatioMin) {
-    /// Kafka's.
+    /// Kafka's defaults.
     public static final CompactionConfig DEFAULTS =
             new CompactionConfig(false, 24L * 60 * 60 * 1000, 0, Long.MAX_VALUE, 0.5);
 }

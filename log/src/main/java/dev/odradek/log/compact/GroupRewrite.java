@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Copies what survives of a group of segments into one new segment, with its indexes.
+/// Copies the retained records of a group of segments into one new segment, and builds its indexes.
 final class GroupRewrite implements AutoCloseable {
     private final CleaningPlan plan;
     private final List<Segment> group;
@@ -29,7 +29,8 @@ final class GroupRewrite implements AutoCloseable {
     private int segmentIndex;
     private boolean handedOver;
 
-    /// @param legacyHorizonMs tombstones of magic 0 and 1 stay in segments written after this time
+    /// @param legacyHorizonMs tombstones of magic 0 and 1 are kept in segments modified after this
+    ///   time
     GroupRewrite(
             CleaningPlan plan,
             List<Segment> group,
@@ -50,9 +51,9 @@ final class GroupRewrite implements AutoCloseable {
         this.output = PooledByteBufAllocator.DEFAULT.directBuffer(chunkBytes, Integer.MAX_VALUE);
     }
 
-    /// Copies about as much as is read at once.
+    /// Copies about one chunk.
     ///
-    /// @return false when nothing is left to copy
+    /// @return false if nothing is left to copy
     boolean step() throws IOException {
         long until = stats.readBytes + chunkBytes;
         while (stats.readBytes < until) {
@@ -113,15 +114,11 @@ final class GroupRewrite implements AutoCloseable {
     private void check(RecordBatchView batch) {
         if (!cleaned.offsetIndex().canAppend(batch.lastOffset())) {
             throw new UncleanableLogException(
-                    "offset "
-                            + batch.lastOffset()
-                            + " is too far from "
-                            + cleaned.baseOffset()
-                            + " for one segment");
+                    "offset " + batch.lastOffset() + " is too far from base offset " + cleaned.baseOffset() + " to fit in one segment");
         }
         if ((long) cleaned.sizeBytes() + output.writerIndex() > Integer.MAX_VALUE) {
             throw new UncleanableLogException(
-                    cleaned.logFile() + " grows beyond the size of a segment");
+                    cleaned.logFile() + " would exceed the maximum segment size");
         }
     }
 
@@ -141,9 +138,9 @@ final class GroupRewrite implements AutoCloseable {
         output.clear();
     }
 
-    /// Makes the new segment durable and gives it away.
+    /// Seals and syncs the new segment.
     ///
-    /// @return sealed, still under its `.cleaned` names
+    /// @return the segment, still under its `.cleaned` names
     Segment finish() throws IOException {
         cleaned.seal();
         cleaned.force();
@@ -157,7 +154,7 @@ final class GroupRewrite implements AutoCloseable {
         return group;
     }
 
-    /// Whether the new segment stays when this is closed.
+    /// Sets whether the log owns the new segment. If not, [#close] deletes it.
     void handedOver(boolean isTheLogs) {
         handedOver = isTheLogs;
     }

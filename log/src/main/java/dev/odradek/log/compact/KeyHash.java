@@ -2,11 +2,11 @@ package dev.odradek.log.compact;
 
 import io.netty.buffer.ByteBuf;
 
-/// SipHash-2-4 with 128 bits of output under a secret key: two keys with the same hash would lose
-/// the records of one of them, and nobody without the secret can find such keys. See
+/// SipHash-2-4 with 128-bit output and a secret key. A collision between two record keys would lose
+/// the records of one of them, and collisions cannot be constructed without the secret. See
 /// `docs/internals/decisions.md`.
 ///
-/// Owner: one cleaning. Source: Aumasson, Bernstein: SipHash, with the authors' 128-bit variant.
+/// Owned by one cleaning. Source: Aumasson, Bernstein: SipHash, with the authors' 128-bit variant.
 final class KeyHash {
     private final long secret0;
     private final long secret1;
@@ -18,8 +18,8 @@ final class KeyHash {
         this.secret1 = secret1;
     }
 
-    /// Hashes `sizeBytes` bytes from the absolute index `at`; [#first] and [#second] have the
-    /// result.
+    /// Hashes `sizeBytes` bytes starting at the absolute index `at`. [#first] and [#second] return
+    /// the result.
     void hash(ByteBuf buffer, int at, int sizeBytes) {
         long v0 = secret0 ^ 0x736f6d6570736575L;
         long v1 = secret1 ^ 0x646f72616e646f6dL ^ 0xee;
@@ -27,7 +27,7 @@ final class KeyHash {
         long v3 = secret1 ^ 0x7465646279746573L;
         int wordsEnd = at + (sizeBytes & ~7);
         long word = 0;
-        // Two rounds per word and for the tail, then four rounds twice: 8 rounds after the tail's.
+        // Each word and the tail take two rounds; finalization takes four rounds per output half.
         int index = at;
         boolean tail = false;
         while (true) {
@@ -76,7 +76,8 @@ final class KeyHash {
         second = v0 ^ v1 ^ v2 ^ v3;
     }
 
-    /// The last up to 7 bytes, little-endian, and the length in the highest byte.
+    /// Returns the final word: up to 7 remaining bytes, little-endian, with the length in the
+    /// highest byte.
     private static long tailOf(ByteBuf buffer, int from, int sizeBytes) {
         long word = (long) sizeBytes << 56;
         for (int i = 0; i < (sizeBytes & 7); i++) {
@@ -85,12 +86,12 @@ final class KeyHash {
         return word;
     }
 
-    /// The first 64 bits of the last hash.
+    /// Returns the first 64 bits of the last hash.
     long first() {
         return first;
     }
 
-    /// The other 64 bits of the last hash.
+    /// Returns the second 64 bits of the last hash.
     long second() {
         return second;
     }

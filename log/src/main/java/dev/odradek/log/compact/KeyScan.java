@@ -15,8 +15,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the dirty part of a log and notes the newest offset of each key, until it ends or the map
-/// is full. Records of aborted transactions do not count.
+/// Builds the offset map: reads the dirty part of a log and records the latest offset of each key,
+/// until the end of that part or until the map is full. Records of aborted transactions are
+/// skipped.
 ///
 /// Source: Kafka 4.3.1 Cleaner.buildOffsetMap.
 final class KeyScan implements AutoCloseable {
@@ -48,9 +49,9 @@ final class KeyScan implements AutoCloseable {
                         plan.rules().decompressedBytesMax(), plan.rules().recordBytesMax());
     }
 
-    /// Reads about as much as is read at once.
+    /// Reads about one chunk.
     ///
-    /// @return false when there is nothing more to read
+    /// @return false if there is nothing more to read
     boolean step() throws IOException {
         long until = stats.scannedBytes + chunkBytes;
         while (!done && stats.scannedBytes < until) {
@@ -71,7 +72,7 @@ final class KeyScan implements AutoCloseable {
             scan.close();
             scan = null;
             segmentIndex++;
-            // Offsets may be missing at the segment's end.
+            // There may be an offset gap at the end of the segment.
             latestOffset =
                     segmentIndex < dirty.size()
                             ? dirty.get(segmentIndex).baseOffset() - 1
@@ -94,7 +95,7 @@ final class KeyScan implements AutoCloseable {
         }
     }
 
-    /// @return false when the map became full before the batch's end
+    /// @return false if the map filled up before the end of the batch
     private boolean note(RecordBatchView batch) {
         if (batch.isControl()) {
             transactions.isObsoleteMarker(batch);
@@ -110,12 +111,11 @@ final class KeyScan implements AutoCloseable {
         cursor.open(batch);
         long before = batch.baseOffset() - 1;
         while (cursor.next()) {
-            // A key under an offset that is not its own would take others' newer records away.
+            // A key mapped to an invalid offset could cause newer records to be removed.
             if (cursor.offset() <= before || cursor.offset() > batch.lastOffset()) {
                 throw new MalformedBatchException(
                         cursor.position(),
-                        "offset %d behind %d in a batch that ends at %d"
-                                .formatted(cursor.offset(), before, batch.lastOffset()));
+                        "invalid offset %d after offset %d in a batch that ends at %d".formatted(cursor.offset(), before, batch.lastOffset()));
             }
             before = cursor.offset();
             if (cursor.hasKey()) {
@@ -158,7 +158,7 @@ final class KeyScan implements AutoCloseable {
         return true;
     }
 
-    /// Up to here, including, the map knows the keys.
+    /// Returns the last offset (inclusive) that the map covers.
     long latestOffset() {
         return latestOffset;
     }

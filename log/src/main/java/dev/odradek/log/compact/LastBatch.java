@@ -1,8 +1,8 @@
 package dev.odradek.log.compact;
 
-/// What a log knows of the last batch of a producer that may come back.
+/// The last batch of an active producer.
 ///
-/// @param lastOffset of its last batch with records in this epoch; -1 when there is none, and only
-///   a marker tells the epoch
-/// @param epoch of the producer
+/// @param lastOffset the last offset of the producer's last data batch in this epoch, or -1 if the
+///   epoch is known only from a marker
+/// @param epoch the producer epoch
 public record LastBatch(long lastOffset, short epoch) {}

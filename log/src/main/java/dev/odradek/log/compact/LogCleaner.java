@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cleans the logs that compact, the dirtiest first, as many at one time as there are threads. A
-/// log that cannot be cleaned is set aside, said once, and tried again later, ever more seldom; the
-/// others go on.
+/// Cleans compacted logs, dirtiest first, one log per thread. A log that cannot be cleaned is
+/// marked as uncleanable, reported once, and retried with exponential backoff, while the other logs
+/// continue to be cleaned.
 ///
-/// Logs in a stalled directory are skipped, and a thread that is blocked in one is replaced.
+/// Logs in a stalled directory are skipped, and a thread that is blocked in such a directory is
+/// replaced.
 ///
-/// Thread-safe. Its monitor orders starting and stopping; the cleaning threads hold no common lock.
+/// Thread-safe. The monitor serializes start and stop; the cleaner threads share no lock.
 public final class LogCleaner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogCleaner.class);
     private static final long RETRY_MS_MIN = 60_000;
@@ -50,7 +51,7 @@ public final class LogCleaner implements AutoCloseable {
     private final Set<TopicPartition> atWork = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, UncleanableLog> uncleanable = new ConcurrentHashMap<>();
     private volatile CleanerLimits limits = CleanerLimits.defaults();
-    // Includes stopped slots until they have given up their cleaning.
+    // Includes stopped slots until they have aborted their cleaning.
     private final List<Slot> slots = new CopyOnWriteArrayList<>();
     // Held to stop and to replace slots, never during I/O.
     private final Object slotsLock = new Object();
@@ -59,9 +60,9 @@ public final class LogCleaner implements AutoCloseable {
     private volatile long overdueMsMax;
     private volatile long lastChoiceMs;
 
-    /// @param timer for pauses; its tasks only hand on to the cleaner's threads
-    /// @param random for the secret that keys are hashed with: it must not be guessable
-    /// @param logs all that there are
+    /// @param timer schedules pauses; its tasks only hand work to the cleaner threads
+    /// @param random the source of the key hash secret, which must be unpredictable
+    /// @param logs supplies all logs of the node
     public LogCleaner(
             Clock clock,
             Tasks tasks,
@@ -80,9 +81,8 @@ public final class LogCleaner implements AutoCloseable {
         this.lastChoiceMs = clock.monotonicMs();
     }
 
-    /// Starts cleaning by these settings, or goes on by them: what is being cleaned is begun anew.
-    /// Returns when no cleaning by the old ones goes on, unless one is blocked in a stalled
-    /// directory.
+    /// Starts or reconfigures the cleaner. Cleanings in progress start over. Returns once all
+    /// cleanings under the old settings have stopped, unless one is blocked in a stalled directory.
     public synchronized void start(CleanerLimits newLimits) {
         if (pool != null && newLimits.equals(limits)) {
             return;
@@ -112,14 +112,14 @@ public final class LogCleaner implements AutoCloseable {
         slot.resume();
     }
 
-    /// Each slot gives up its cleaning when it runs next.
+    /// Marks all slots as stopped. Each slot aborts its cleaning the next time it runs.
     private void stopSlots() {
         synchronized (slotsLock) {
             slots.forEach(slot -> slot.stopped = true);
         }
     }
 
-    /// Stops; what is unfinished is thrown away.
+    /// Stops the cleaner and discards unfinished work.
     @Override
     public synchronized void close() {
         stop();
@@ -130,16 +130,16 @@ public final class LogCleaner implements AutoCloseable {
         if (stopped != null) {
             stopSlots();
             stopped.close();
-            // Those that were in a pause.
+            // Abort the cleanings of slots that were paused.
             slots.forEach(Slot::abandon);
             slots.clear();
             pool = null;
         }
     }
 
-    /// Cleans the log that needs it most, all of it, on the caller's thread and without a pause.
+    /// Fully cleans the dirtiest eligible log on the calling thread, without throttling.
     ///
-    /// @return false when no log needs it
+    /// @return false if no log needs cleaning
     public boolean cleanOne() {
         var slot = new Slot(null);
         if (!slot.begin()) {
@@ -151,7 +151,7 @@ public final class LogCleaner implements AutoCloseable {
         return true;
     }
 
-    /// What it reads and writes.
+    /// Returns the meter of bytes read and written by the cleaner.
     public Meter io() {
         return io;
     }
@@ -172,9 +172,9 @@ public final class LogCleaner implements AutoCloseable {
                 uncleanable.values());
     }
 
-    /// Looks for the log that needs cleaning most and begins with it.
+    /// Selects the dirtiest eligible log and starts cleaning it.
     ///
-    /// @return null when there is none
+    /// @return null if no cleaning was started
     private @Nullable Cleaning choose(Slot slot) {
         CleaningPlan chosen = claimDirtiest(slot);
         if (chosen == null) {
@@ -184,9 +184,9 @@ public final class LogCleaner implements AutoCloseable {
             noteBegin(chosen);
             return new Cleaning(chosen, limits, new KeyHash(secret0, secret1));
         } catch (CleaningAbortedException e) {
-            log.debug("{} has changed: {}", chosen.log().topicPartition(), e.getMessage());
+            log.debug("Skipped cleaning {} because the log has changed: {}", chosen.log().topicPartition(), e.getMessage());
         } catch (NoSuchFileException e) {
-            log.debug("{} has changed: {}", chosen.log().topicPartition(), e.toString());
+            log.debug("Skipped cleaning {} because the log has changed: {}", chosen.log().topicPartition(), e.toString());
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
             setAside(chosen.log().topicPartition(), e);
         }
@@ -197,7 +197,7 @@ public final class LogCleaner implements AutoCloseable {
     private @Nullable CleaningPlan claimDirtiest(Slot slot) {
         for (CleaningPlan seen = dirtiest(slot); seen != null; seen = dirtiest(slot)) {
             if (atWork.add(seen.log().topicPartition())) {
-                // Another slot may have cleaned the log while this one looked at the others.
+                // Another slot may have cleaned the log while this slot examined the other logs.
                 CleaningPlan plan = planFor(slot, seen.log(), clock.wallMs());
                 if (plan != null && plan.isWorthIt()) {
                     return plan;
@@ -208,8 +208,8 @@ public final class LogCleaner implements AutoCloseable {
         return null;
     }
 
-    /// Before its first swap a log has an entry, of whatever offset: a recovery that finds offsets
-    /// missing takes it for the sign that cleaning may have left them out.
+    /// Ensures that the log has a cleaner checkpoint before its first swap. Recovery takes that
+    /// entry as evidence that offset gaps may be due to compaction.
     private void noteBegin(CleaningPlan chosen) throws IOException {
         if (checkpoints.cleanedUpTo(chosen.log().topicPartition()) == null) {
             checkpoints.cleaned(chosen.log(), chosen.snapshot(), chosen.firstDirtyOffset());
@@ -259,24 +259,19 @@ public final class LogCleaner implements AutoCloseable {
             Long cleanedUpTo = checkpoints.cleanedUpTo(each.topicPartition());
             CleaningPlan plan = CleaningPlan.of(each, cleanedUpTo, nowMs);
             if (!each.isStillAs(plan.snapshot())) {
-                // It is closed or has failed: there is nothing to clean.
+                // The log is closed or has failed, so there is nothing to clean.
                 return null;
             }
             if (plan.checkpointIsWrong()) {
                 if (!plan.rules().deletes()) {
                     log.warn(
-                            "{} was clean up to offset {}, which is outside of {}..{}: it is dirty"
-                                    + " from its start on",
-                            each.topicPartition(),
-                            cleanedUpTo,
-                            plan.snapshot().startOffset(),
-                            plan.snapshot().endOffset());
+                            "Resetting first dirty offset of {} to the log start offset because" + " the checkpointed offset {} is outside the range {}..{}", each.topicPartition(), cleanedUpTo, plan.snapshot().startOffset(), plan.snapshot().endOffset());
                 }
                 checkpoints.cleaned(each, plan.snapshot(), plan.firstDirtyOffset());
             }
             return plan;
         } catch (NoSuchFileException e) {
-            // Retention took a segment meanwhile: next time.
+            // Retention deleted a segment concurrently. Retry in the next round.
             return null;
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
             setAside(each.topicPartition(), e);
@@ -296,10 +291,7 @@ public final class LogCleaner implements AutoCloseable {
         uncleanable.put(partition, aside);
         if (before == null || !before.reason().equals(reason)) {
             log.warn(
-                    "{} cannot be cleaned and is set aside; it grows until that works again: {}",
-                    partition,
-                    reason,
-                    cause instanceof IOException || expected ? null : cause);
+                    "Failed to clean {}; marking it as uncleanable. The log grows until a retry" + " succeeds: {}", partition, reason, cause instanceof IOException || expected ? null : cause);
         }
     }
 
@@ -307,12 +299,12 @@ public final class LogCleaner implements AutoCloseable {
         atWork.remove(plan.log().topicPartition());
     }
 
-    /// One log at a time is cleaned here.
+    /// One logical cleaner thread, which cleans one log at a time.
     private final class Slot implements Runnable {
         private final @Nullable WorkerPool worker;
         volatile boolean stopped;
         volatile @Nullable CleaningStats last;
-        // The log that it plans for or cleans.
+        // The log that this slot is planning for or cleaning.
         volatile @Nullable CleanableLog visited;
         @Nullable Cleaning cleaning;
         private long startedMs;
@@ -331,7 +323,7 @@ public final class LogCleaner implements AutoCloseable {
             try {
                 pauseMs = clean();
             } finally {
-                // Whatever was thrown, the other logs want to be cleaned.
+                // Even after an exception, the other logs must still be cleaned.
                 isRunning = false;
                 if (stopped) {
                     abandon();
@@ -366,17 +358,15 @@ public final class LogCleaner implements AutoCloseable {
                     return;
                 }
                 log.warn(
-                        "The cleaning of {} is blocked in a stalled log directory; another thread"
-                                + " cleans the other logs",
-                        current.topicPartition());
+                        "Cleaning of {} is blocked in a stalled log directory; starting another" + " thread for the other logs", current.topicPartition());
                 stopped = true;
                 addSlot(worker);
             }
         }
 
-        /// Goes on until there is a reason to pause, or the cleaner stops.
+        /// Cleans until a pause is due or the cleaner stops.
         ///
-        /// @return how long to pause
+        /// @return the pause in ms
         private long clean() {
             while (!stopped) {
                 if (cleaning == null && !begin()) {
@@ -393,7 +383,7 @@ public final class LogCleaner implements AutoCloseable {
             return 0;
         }
 
-        /// @return false when there is nothing to clean
+        /// @return false if there is nothing to clean
         boolean begin() {
             startedMs = clock.monotonicMs();
             cleaning = choose(this);
@@ -405,7 +395,7 @@ public final class LogCleaner implements AutoCloseable {
 
         void resume() {
             if (worker != null && !worker.tryExecute(this)) {
-                log.debug("The cleaner has stopped");
+                log.debug("Not resuming cleaning because the log cleaner has stopped");
             }
         }
 
@@ -413,7 +403,7 @@ public final class LogCleaner implements AutoCloseable {
             timer.schedule(Math.max(1, delayMs), this::resume);
         }
 
-        /// @return bytes moved
+        /// @return the bytes read and written in this step
         long advance() {
             Cleaning current = cleaning;
             if (current == null) {
@@ -428,7 +418,7 @@ public final class LogCleaner implements AutoCloseable {
                     finish(current);
                 }
             } catch (CleaningAbortedException e) {
-                log.info("The cleaning of {} was given up: {}", partition, e.getMessage());
+                log.info("Aborted cleaning of {}: {}", partition, e.getMessage());
                 more = false;
             } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
                 setAside(partition, e);
@@ -449,16 +439,12 @@ public final class LogCleaner implements AutoCloseable {
             checkpoints.cleaned(plan.log(), plan.snapshot(), done.cleanedUpTo());
             TopicPartition partition = plan.log().topicPartition();
             log.info(
-                    "Cleaned {}, offsets {} to {} were dirty: {}",
-                    partition,
-                    plan.firstDirtyOffset(),
-                    done.cleanedUpTo(),
-                    stats);
+                    "Cleaned log {} (dirty section [{}, {})): {}", partition, plan.firstDirtyOffset(), done.cleanedUpTo(), stats);
             if (stats.keylessRecords() > 0) {
-                log.warn("{} had {} records without a key", partition, stats.keylessRecords());
+                log.warn("Found {} records without a key while compacting {}", stats.keylessRecords(), partition);
             }
             if (uncleanable.remove(partition) != null) {
-                log.info("{} can be cleaned again", partition);
+                log.info("Log {} is no longer marked as uncleanable", partition);
             }
         }
 
@@ -469,11 +455,9 @@ public final class LogCleaner implements AutoCloseable {
                 try {
                     unfinished.close();
                 } catch (IOException e) {
-                    // The next start deletes what is left.
+                    // The next startup deletes the remaining files.
                     log.warn(
-                            "Leftovers of the cleaning of {} stay: {}",
-                            unfinished.plan().log().topicPartition(),
-                            e.toString());
+                            "Failed to delete the temporary cleaner files of {}; they will be" + " deleted at the next startup: {}", unfinished.plan().log().topicPartition(), e.toString());
                 } finally {
                     release(unfinished.plan());
                 }

@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log at one moment.
+/// The state of a log at one point in time.
 ///
-/// @param segments by rising offset; the last one is appended to, the others stay as they are
-/// @param truncations how often the log had been truncated
+/// @param segments in ascending offset order; the last is the active segment and the others do not
+///   change
+/// @param truncations the log's truncation count
 public record LogSnapshot(
         List<Segment> segments,
         long startOffset,
@@ -20,13 +21,13 @@ public record LogSnapshot(
         segments = List.copyOf(segments);
     }
 
-    /// The segment that was appended to.
+    /// Returns the segment that was active when the snapshot was taken.
     public Segment active() {
         return segments.getLast();
     }
 
-    /// The segments that hold something of `[from, until)`, by their names: from the one whose base
-    /// offset is at or below `from` to the last that begins before `until`.
+    /// Returns the segments that overlap `[from, until)`, judged by their base offsets: from the
+    /// segment that contains `from` to the last one that starts before `until`.
     List<Segment> between(long from, long until) {
         var found = new ArrayList<Segment>();
         for (int i = 0; i < segments.size() && from < until; i++) {
@@ -40,12 +41,12 @@ public record LogSnapshot(
         return found;
     }
 
-    /// As [#between], without the active one.
+    /// Like [#between], but up to and excluding the active segment.
     List<Segment> sealedFrom(long from) {
         return between(from, active().baseOffset());
     }
 
-    /// The aborted transactions that touch the offsets `[from, until)`.
+    /// Returns the aborted transactions that overlap the offsets `[from, until)`.
     List<AbortedTransaction> abortedIn(long from, long until) throws IOException {
         int first = segments.size() - 1;
         while (first > 0 && segments.get(first).baseOffset() > from) {

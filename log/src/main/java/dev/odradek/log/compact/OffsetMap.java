@@ -4,13 +4,13 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// The newest offset of each key, in memory of a fixed size outside of the heap:
+/// A fixed-size, off-heap hash table from record key to latest offset:
 ///
 /// ```
 /// slot: hash of the key, 16 bytes | offset + 1, 8 bytes; 0 for an empty slot
 /// ```
 ///
-/// Keys that meet in a slot go to the next free ones. Owner: one cleaning, which closes it.
+/// Collisions are resolved by linear probing. Owned and closed by one cleaning.
 final class OffsetMap implements AutoCloseable {
     static final int SLOT_BYTES = 24;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
@@ -21,19 +21,19 @@ final class OffsetMap implements AutoCloseable {
     private final long entriesMax;
     private long entries;
 
-    /// @param slotCount at least 1 more than `entriesMax`
-    /// @param entriesMax keys that it takes
+    /// @param slotCount at least `entriesMax + 1`
+    /// @param entriesMax the maximum number of keys
     OffsetMap(long slotCount, long entriesMax) {
         this.slotCount = slotCount;
         this.entriesMax = entriesMax;
         this.slots = arena.allocate(slotCount * SLOT_BYTES, Long.BYTES);
     }
 
-    /// A map for what a cleaning may need, within the memory it may have.
+    /// Creates a map that is sized for the expected keys, within a memory limit.
     ///
-    /// @param memoryBytes that it may have
-    /// @param loadFactor share of the slots that may be taken
-    /// @param keysMax more than these keys will not come
+    /// @param memoryBytes the memory limit
+    /// @param loadFactor the maximum fraction of occupied slots
+    /// @param keysMax an upper bound on the number of keys
     static OffsetMap within(long memoryBytes, double loadFactor, long keysMax) {
         long slotsMax = Math.min(memoryBytes, Integer.MAX_VALUE) / SLOT_BYTES;
         long entriesMax = (long) (slotsMax * loadFactor);
@@ -47,7 +47,7 @@ final class OffsetMap implements AutoCloseable {
         return new OffsetMap(Math.max(2, slotsMax), Math.max(1, entriesMax));
     }
 
-    /// Whether another key may not come.
+    /// Whether the map has no room for another key.
     boolean isFull() {
         return entries >= entriesMax;
     }
@@ -56,13 +56,13 @@ final class OffsetMap implements AutoCloseable {
         return entries;
     }
 
-    /// Share of the slots that are taken.
+    /// Returns the fraction of occupied slots.
     double utilization() {
         return (double) entries / slotCount;
     }
 
-    /// Notes that the key was seen at `offset`, which is greater than all before; not when
-    /// [#isFull].
+    /// Maps the key to `offset`, which must be greater than all earlier offsets. Must not be called
+    /// if [#isFull].
     void put(KeyHash key, long offset) {
         long at = find(key);
         if (slots.get(LONG, at + 16) == 0) {
@@ -73,12 +73,13 @@ final class OffsetMap implements AutoCloseable {
         slots.set(LONG, at + 16, offset + 1);
     }
 
-    /// @return the newest offset of the key; -1 when it was not seen
+    /// Returns the latest offset of the key, or -1 if the key is absent.
     long get(KeyHash key) {
         return slots.get(LONG, find(key) + 16) - 1;
     }
 
-    /// Where the key lies, or the empty slot where it would.
+    /// Returns the byte position of the key's slot, or of the empty slot where it would be
+    /// inserted.
     private long find(KeyHash key) {
         long first = key.first();
         long second = key.second();

@@ -6,15 +6,15 @@ import dev.odradek.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Puts successive segments together that fit into one even if nothing of them goes, so that
-/// cleaning does not leave ever smaller ones.
+/// Groups consecutive segments that fit into one segment even if no record is removed, so that
+/// cleaning does not produce ever smaller segments.
 ///
 /// Source: Kafka 4.3.1 Cleaner.groupSegmentsBySize.
 final class SegmentGroups {
     private SegmentGroups() {}
 
-    /// @param segments by rising offset
-    /// @param endOffset the last one ends before it
+    /// @param segments in ascending offset order
+    /// @param endOffset the exclusive end offset of the last segment
     static List<List<Segment>> of(List<Segment> segments, CleanRules rules, long endOffset) {
         var groups = new ArrayList<List<Segment>>();
         var group = new ArrayList<Segment>();

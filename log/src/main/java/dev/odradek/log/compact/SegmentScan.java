@@ -8,8 +8,8 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the batches of a sealed segment, whole and with their CRC checked: what is copied gets a
-/// new one, which must not vouch for old damage.
+/// Iterates over the complete batches of a sealed segment and verifies their CRCs. A rewritten
+/// batch gets a new CRC, which must not hide existing corruption.
 final class SegmentScan implements AutoCloseable {
     private final Segment segment;
     private final FileLease lease;
@@ -21,12 +21,12 @@ final class SegmentScan implements AutoCloseable {
         this.scan = scan;
     }
 
-    /// @param fromOffset the first batch that reaches it is the first to come
-    /// @throws CleaningAbortedException when the segment was taken out of the log
+    /// @param fromOffset the scan starts at the first batch that ends at or after this offset
+    /// @throws CleaningAbortedException if the segment was removed from the log
     static SegmentScan open(Segment segment, long fromOffset, int chunkBytes) throws IOException {
         FileLease lease = segment.leaseLog();
         if (lease == null) {
-            throw new CleaningAbortedException(segment + " was taken out of the log");
+            throw new CleaningAbortedException(segment + " was removed from the log");
         }
         boolean opened = false;
         try {
@@ -50,10 +50,10 @@ final class SegmentScan implements AutoCloseable {
         }
     }
 
-    /// Moves to the next batch.
+    /// Advances to the next batch.
     ///
-    /// @return false after the last
-    /// @throws UncleanableLogException when the next bytes are no sound batch
+    /// @return false after the last batch
+    /// @throws UncleanableLogException if the next batch is corrupt or too large
     boolean next() throws IOException {
         if (scan == null) {
             return false;
@@ -61,42 +61,26 @@ final class SegmentScan implements AutoCloseable {
         if (!scan.nextWhole()) {
             if (scan.end() != BatchFileScan.End.COMPLETE) {
                 throw new UncleanableLogException(
-                        segment.logFile()
-                                + " is damaged at byte "
-                                + scan.nextPosition()
-                                + " ("
-                                + scan.end()
-                                + ")");
+                        segment.logFile() + " is corrupt at byte " + scan.nextPosition() + " (" + scan.end() + ")");
             }
             return false;
         }
         if (!scan.isWhole()) {
             throw new UncleanableLogException(
-                    segment.logFile()
-                            + " holds a batch of "
-                            + scan.batch().sizeBytes()
-                            + " bytes at byte "
-                            + scan.position()
-                            + ", "
-                            + BatchFileScan.WHOLE_BYTES_MAX
-                            + " are the most");
+                    segment.logFile() + " has a batch of " + scan.batch().sizeBytes() + " bytes at byte " + scan.position() + ", which exceeds the maximum of " + BatchFileScan.WHOLE_BYTES_MAX);
         }
         return true;
     }
 
-    /// The batch at hand turned out to be no sound one when it was looked into.
+    /// Returns the exception to throw when the records of the current batch cannot be parsed.
     UncleanableLogException unreadable(RuntimeException cause) {
         return new UncleanableLogException(
-                segment.logFile()
-                        + " holds a batch at offset "
-                        + batch().baseOffset()
-                        + " that cannot be read: "
-                        + cause.getMessage());
+                segment.logFile() + " has an unreadable batch at offset " + batch().baseOffset() + ": " + cause.getMessage());
     }
 
     RecordBatchView batch() {
         if (scan == null) {
-            throw new IllegalStateException("there is no batch");
+            throw new IllegalStateException("there is no current batch");
         }
         return scan.batch();
     }

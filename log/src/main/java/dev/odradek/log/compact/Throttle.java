@@ -2,10 +2,10 @@ package dev.odradek.log.compact;
 
 import dev.odradek.base.time.RateLimiter;
 
-/// Keeps the bytes that all cleanings move, or all moves between log directories, to a rate in sum:
-/// each is told how long to pause after what it has moved. Thread-safe.
+/// Limits the combined I/O rate of all cleanings, or of all replica moves between log directories.
+/// Each caller reports its bytes and is given a pause. Thread-safe.
 public final class Throttle {
-    /// Shorter pauses are saved up.
+    /// Shorter pauses are accumulated until they reach this length.
     private static final long PAUSE_MS_MIN = 10;
 
     private record Limit(double bytesPerSecond, RateLimiter moved) {}
@@ -16,7 +16,7 @@ public final class Throttle {
         limit = limit(bytesPerSecond);
     }
 
-    /// What was moved at the old rate is forgotten.
+    /// Sets the rate, and discards the usage recorded at the old rate.
     public void bytesPerSecond(double rate) {
         limit = limit(rate);
     }
@@ -25,9 +25,9 @@ public final class Throttle {
         return new Limit(bytesPerSecond, new RateLimiter(0, Long.MAX_VALUE));
     }
 
-    /// @param bytes moved since the last call
-    /// @param nowNanos monotonic
-    /// @return how long to pause, ms; 0 for not
+    /// @param bytes the bytes transferred since the last call
+    /// @param nowNanos monotonic time
+    /// @return the pause in ms, or 0 for no pause
     public long moved(long bytes, long nowNanos) {
         Limit now = limit;
         now.moved().count(bytes, now.bytesPerSecond(), nowNanos);

@@ -14,14 +14,15 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the transactions of a log while its batches pass by in order: which data was aborted,
-/// and which markers end a transaction of which nothing is left.
+/// Tracks transactions during a sequential scan of a log, to identify aborted data and the markers
+/// of transactions that have no records left.
 ///
 /// Source: Kafka 4.3.1 CleanedTransactionMetadata.
 final class TransactionFilter {
     private static final int CONTROL_BYTES_MAX = 1024 * 1024;
 
-    /// Bounds the heap, however many transactions a log has aborted.
+    /// The offset range for which aborted transactions are loaded at a time. Bounds heap use,
+    /// however many transactions were aborted.
     private static final int LOADED_OFFSETS = 20_000;
 
     private static final class Aborting {
@@ -36,25 +37,25 @@ final class TransactionFilter {
     private final PriorityQueue<AbortedTransaction> toCome =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Map<Long, Aborting> aborting = new HashMap<>();
-    // Producers of which batches have passed whose transaction is, or will be, committed.
+    // Producers with scanned batches in a transaction that is or will be committed.
     private final Set<Long> committing = new HashSet<>();
     private @Nullable AbortedTransaction kept;
     private long loadedUntil;
 
-    /// Loads the aborted transactions that touch `batch` and the next offsets, if they are not
-    /// loaded yet. To be called before each batch passes by.
+    /// Loads the aborted transactions that overlap `batch` and the following offsets, unless
+    /// already loaded. Call this before processing each batch.
     void prepareFor(RecordBatchView batch, LogSnapshot log) throws IOException {
         long offset = batch.lastOffset();
         if (offset >= loadedUntil) {
             loadedUntil = offset + LOADED_OFFSETS;
-            // Some may be known already, which does no harm.
+            // Some transactions may already be loaded. Duplicates are harmless.
             toCome.addAll(log.abortedIn(offset, loadedUntil));
         }
     }
 
-    /// A batch with data passes by.
+    /// Processes a data batch.
     ///
-    /// @return whether its transaction was aborted
+    /// @return whether the batch belongs to an aborted transaction
     boolean isAborted(RecordBatchView batch) {
         beginUpTo(batch.lastOffset());
         if (!batch.isTransactional()) {
@@ -69,18 +70,18 @@ final class TransactionFilter {
         return true;
     }
 
-    /// A control batch passes by; [#keptAborted] tells whether it ends an aborted transaction of
-    /// which something is left.
+    /// Processes a control batch. Afterwards [#keptAborted] shows whether it ends an aborted
+    /// transaction that still had data.
     ///
-    /// @param batch whole
-    /// @return whether nothing is left that needs it
+    /// @param batch a complete batch
+    /// @return whether the marker is no longer needed
     boolean isObsoleteMarker(RecordBatchView batch) {
         kept = null;
         beginUpTo(batch.lastOffset());
         ControlRecordType type;
         try (var cursor = new RecordCursor(CONTROL_BYTES_MAX)) {
             if (!cursor.open(batch).next()) {
-                // The cleaner took its record before.
+                // An earlier cleaning removed the control record.
                 return true;
             }
             type = ControlRecords.typeOf(cursor);
@@ -99,7 +100,7 @@ final class TransactionFilter {
         return false;
     }
 
-    /// What the last marker's transaction index entry was, if it is still needed.
+    /// Returns the transaction index entry for the last marker, or null if none is needed.
     @Nullable AbortedTransaction keptAborted() {
         return kept;
     }

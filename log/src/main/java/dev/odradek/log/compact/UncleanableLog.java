@@ -2,10 +2,10 @@ package dev.odradek.log.compact;
 
 import dev.odradek.wire.TopicPartition;
 
-/// A log that is set aside because it could not be cleaned; it is tried again later.
+/// A log whose cleaning failed and will be retried later.
 ///
-/// @param reason for people
-/// @param failures in a row
-/// @param retryAtMs of the monotonic clock
+/// @param reason a human-readable reason
+/// @param failures the number of consecutive failures
+/// @param retryAtMs the time of the next retry, on the monotonic clock
 public record UncleanableLog(
         TopicPartition partition, String reason, int failures, long retryAtMs) {}

@@ -1,6 +1,7 @@
 package dev.odradek.log.compact;
 
-/// A log that holds what cannot be cleaned: a batch that is damaged, or offsets too far apart.
+/// Thrown when a log's content prevents cleaning, such as a corrupt batch or offsets too far apart
+/// for one segment.
 final class UncleanableLogException extends RuntimeException {
     UncleanableLogException(String what) {
         super(what);

@@ -1,20 +1,21 @@
-/// The cleaner: of all records with the same key it leaves the newest, and takes away tombstones,
-/// transaction markers and aborted records when nobody needs them any more. Offsets never change.
+/// The log cleaner. It keeps the latest record of each key, and removes tombstones, transaction
+/// markers and aborted records once they are no longer needed. Offsets never change.
 ///
 /// ```
 ///  log start        first dirty offset     first uncleanable offset      end
-///      | clean: one record per key | dirty: may repeat | not yet: active, undecided, too young |
+///      | clean: one record per key | dirty: keys may repeat | active, undecided or too recent |
 ///
-///  1. read the dirty part: which offset is the newest of each key          [KeyScan] -> [OffsetMap]
-///  2. read clean and dirty segments, copy what survives into `.cleaned`    [GroupRewrite], [BatchFilter]
-///  3. swap each group of segments for what was made of it                  [CleanableLog#replace]
+///  1. map each key in the dirty part to its latest offset   [KeyScan] -> [OffsetMap]
+///  2. copy the retained records into `.cleaned` segments    [GroupRewrite], [BatchFilter]
+///  3. replace each group of segments with its cleaned copy  [CleanableLog#replace]
 /// ```
 ///
-/// A cleaning works beside the log, without its lock, on segments that nobody appends to. It is
-/// told at the swap, or before, when they are no longer what it has read; then its work is thrown
-/// away. Owns `.cleaned` files and says what goes into `cleaner-offset-checkpoint`.
+/// A cleaning runs without the log's lock, on inactive segments only. If those segments change, it
+/// finds out at the swap or earlier and discards its work. This package owns the `.cleaned` files
+/// and supplies the content of `cleaner-offset-checkpoint`.
 ///
-/// Threads: `log-cleaner`, as many as `log.cleaner.threads`; one cleaning has one owner at a time.
+/// Threads: `log.cleaner.threads` threads named `log-cleaner`. Each cleaning is owned by one thread
+/// at a time.
 @NullMarked
 package dev.odradek.log.compact;
 

@@ -1,5 +1,5 @@
 package dev.odradek.log.epoch;
 
-/// @param epoch the greatest known epoch at or below the one asked for
-/// @param endOffset the offset after its last record
+/// @param epoch the largest known epoch at or below the requested one
+/// @param endOffset the offset after the last record of that epoch
 public record EpochEndOffset(int epoch, long endOffset) {}

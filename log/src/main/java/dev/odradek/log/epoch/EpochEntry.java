@@ -1,5 +1,5 @@
 package dev.odradek.log.epoch;
 
 /// @param epoch a leader epoch, at least 0
-/// @param startOffset the first offset that was written in it
+/// @param startOffset the first offset written in that epoch
 public record EpochEntry(int epoch, long startOffset) {}

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which leader epoch began at which offset, epochs and offsets both strictly rising. Immutable:
-/// every change is a new object, so that readers need no lock. Source: KIP-101, KIP-279; Kafka
-/// 4.3.1 LeaderEpochFileCache.
+/// The start offset of each leader epoch, with epochs and offsets both strictly increasing.
+/// Immutable, so readers need no lock. Source: KIP-101, KIP-279; Kafka 4.3.1 LeaderEpochFileCache.
 public final class LeaderEpochs {
     public static final LeaderEpochs EMPTY = new LeaderEpochs(List.of());
 
@@ -16,8 +15,8 @@ public final class LeaderEpochs {
         this.entries = entries;
     }
 
-    /// Takes entries in any order, as a file may hold them after a crash: each one pushes out those
-    /// before it that it contradicts.
+    /// Builds the cache from entries in any order, as a file may hold them after a crash. Each
+    /// entry replaces the earlier entries that conflict with it.
     public static LeaderEpochs of(List<EpochEntry> entries) {
         LeaderEpochs epochs = EMPTY;
         for (EpochEntry entry : entries) {
@@ -28,7 +27,7 @@ public final class LeaderEpochs {
         return epochs;
     }
 
-    /// In rising order.
+    /// Returns the entries in ascending order.
     public List<EpochEntry> entries() {
         return entries;
     }
@@ -45,15 +44,15 @@ public final class LeaderEpochs {
         return entries.isEmpty() ? null : entries.getFirst();
     }
 
-    /// The latest epoch; -1 when there is none.
+    /// Returns the latest epoch, or -1 if there are no entries.
     public int latestEpoch() {
         return entries.isEmpty() ? -1 : entries.getLast().epoch();
     }
 
-    /// Notes that `epoch` began at `startOffset`. What contradicts it, epochs at least as high or
-    /// offsets at least as far, is dropped.
+    /// Records that `epoch` starts at `startOffset`. Conflicting entries, those with an equal or
+    /// higher epoch or start offset, are removed.
     ///
-    /// @return this when the latest entry says so already
+    /// @return this instance if the latest entry already covers the epoch
     public LeaderEpochs assign(int epoch, long startOffset) {
         EpochEntry latest = latest();
         if (latest != null && latest.epoch() == epoch && latest.startOffset() <= startOffset) {
@@ -70,11 +69,12 @@ public final class LeaderEpochs {
         return new LeaderEpochs(List.copyOf(kept));
     }
 
-    /// Takes the word of a batch at `offset`, written in `epoch`, for true. Entries that say
-    /// otherwise are of a truncation that was lost in a crash, or of an append: they are dropped,
-    /// and so is what follows them, until other batches confirm it.
+    /// Reconciles the entries with a batch at `offset` written in `epoch`; the batch is
+    /// authoritative. Conflicting entries are left over from a truncation or an append that was
+    /// lost in a crash. They are removed together with all later entries, which later batches may
+    /// add again.
     ///
-    /// @return this when the entries say so already
+    /// @return this instance if the entries already agree with the batch
     public LeaderEpochs confirm(int epoch, long offset) {
         int kept = floorByOffset(offset) + 1;
         if (kept > 0 && entries.get(kept - 1).epoch() == epoch) {
@@ -92,9 +92,9 @@ public final class LeaderEpochs {
         return new LeaderEpochs(List.copyOf(confirmed));
     }
 
-    /// Drops the epochs that begin at or after `endOffset`.
+    /// Removes the epochs that start at or after `endOffset`.
     ///
-    /// @return this when there are none
+    /// @return this instance if nothing is removed
     public LeaderEpochs truncateFromEnd(long endOffset) {
         int kept = entries.size();
         while (kept > 0 && entries.get(kept - 1).startOffset() >= endOffset) {
@@ -105,10 +105,10 @@ public final class LeaderEpochs {
                 : new LeaderEpochs(List.copyOf(entries.subList(0, kept)));
     }
 
-    /// Drops the epochs that ended at or before `startOffset`; the one that holds it begins there
-    /// from now on.
+    /// Removes the epochs that end at or before `startOffset`, and moves the start of the epoch
+    /// that contains it to `startOffset`.
     ///
-    /// @return this when nothing begins before `startOffset`
+    /// @return this instance if no epoch starts before `startOffset`
     public LeaderEpochs truncateFromStart(long startOffset) {
         int at = floorByOffset(startOffset);
         if (at < 0 || (at == 0 && entries.getFirst().startOffset() == startOffset)) {
@@ -120,11 +120,12 @@ public final class LeaderEpochs {
         return new LeaderEpochs(List.copyOf(kept));
     }
 
-    /// Where `epoch` ended here: the question of OffsetForLeaderEpoch and of a diverging follower.
+    /// Returns the end offset of `epoch` in this log, for OffsetForLeaderEpoch and for detecting a
+    /// diverging follower.
     ///
-    /// @param logEndOffset the end of the latest epoch
-    /// @return the greatest epoch at or below the asked one and its end; null when the epoch is
-    ///   later than all known, or nothing is known
+    /// @param logEndOffset the end offset of the latest epoch
+    /// @return the largest epoch at or below the requested one and its end offset, or null if the
+    ///   epoch is later than all known epochs or no epochs are known
     public @Nullable EpochEndOffset endOffsetFor(int epoch, long logEndOffset) {
         if (epoch < 0 || entries.isEmpty()) {
             return null;
@@ -143,7 +144,8 @@ public final class LeaderEpochs {
         return null;
     }
 
-    /// The epoch in which `offset` was written; -1 when it is before all known.
+    /// Returns the epoch in which `offset` was written, or -1 if the offset precedes all known
+    /// epochs.
     public int epochForOffset(long offset) {
         int at = floorByOffset(offset);
         return at < 0 ? -1 : entries.get(at).epoch();

@@ -1,4 +1,4 @@
-/// Which leader epoch began at which offset: the cache and its file, leader-epoch-checkpoint.
+/// The start offset of each leader epoch: the cache behind the file `leader-epoch-checkpoint`.
 ///
 /// Threads: written under the log's lock, read from any thread.
 @NullMarked

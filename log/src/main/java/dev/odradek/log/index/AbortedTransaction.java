@@ -1,10 +1,10 @@
 package dev.odradek.log.index;
 
-/// A transaction that was aborted, as a reader of committed data must know it.
+/// An aborted transaction, as reported to `read_committed` consumers.
 ///
-/// @param producerId whose
-/// @param firstOffset of its first record
-/// @param lastOffset of its abort marker
-/// @param lastStableOffset up to where everything was decided once this was
+/// @param producerId the producer of the transaction
+/// @param firstOffset the offset of its first record
+/// @param lastOffset the offset of its abort marker
+/// @param lastStableOffset the last stable offset right after the abort
 public record AbortedTransaction(
         long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

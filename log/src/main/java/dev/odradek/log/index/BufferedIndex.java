@@ -8,27 +8,27 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An index whose newest entries are buffered in the heap, and appended to the file in blocks.
+/// An index whose newest entries are buffered on the heap and appended to the file in blocks.
 ///
 /// ```
 ///  0                           tail.first   entriesInFile        count
 ///  |------------------ in the file ------------------|              |
-///                                  |--------- in the heap ----------|
+///                                  |--------- on the heap ----------|
 /// ```
 ///
-/// Readers see one immutable [Tail], which every change replaces. Appends write after the bytes
-/// that it shows, and everything else copies them, so look-ups need no lock.
+/// Readers see one immutable [Tail], which every change replaces. Appends write past the bytes
+/// visible in it, and all other changes copy them, so lookups need no lock.
 public abstract class BufferedIndex extends IndexFile {
-    /// Entries that are written together. At the default interval they index 256 KiB or more.
+    /// The number of entries written together. At the default interval they cover at least 256 KiB.
     static final int WRITE_ENTRIES = 64;
 
     private static final byte[] NO_BYTES = {};
     private static final Tail EMPTY = new Tail(NO_BYTES, 0, 0);
 
-    /// @param bytes big-endian entries from index 0, and room for more
-    /// @param first number of the first of them
-    /// @param count entries of the whole index
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /// @param bytes big-endian entries from index 0, followed by spare capacity
+    /// @param first the entry number of the first entry in `bytes`
+    /// @param count the number of entries in the whole index
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Tail(byte[] bytes, int first, int count) {}
 
     private volatile Tail tail = EMPTY;
@@ -39,14 +39,15 @@ public abstract class BufferedIndex extends IndexFile {
         super(handles, file);
     }
 
-    /// Written entries that stay in the heap, for readers at the end of the log.
+    /// Returns the number of written entries to keep on the heap, for readers at the end of the
+    /// log.
     abstract int retainedEntries();
 
     public final int count() {
         return tail.count();
     }
 
-    /// Takes the file as it is, without reading it.
+    /// Trusts the existing file without reading it.
     final void adopt(int count) {
         entriesInFile(count);
         isTrimmed = true;
@@ -57,7 +58,7 @@ public abstract class BufferedIndex extends IndexFile {
         tail = count == 0 ? EMPTY : new Tail(NO_BYTES, count, count);
     }
 
-    /// Reads the newest entries into the heap, unless some are there.
+    /// Loads the newest entries onto the heap, unless some are already there.
     public final void loadTail() throws IOException {
         Tail current = tail;
         int loaded = Math.min(current.count(), retainedEntries());
@@ -67,12 +68,12 @@ public abstract class BufferedIndex extends IndexFile {
         }
     }
 
-    // --- writing ---------------------------------------------------------------------------------
+    // --- Writing ---------------------------------------------------------------------------------
 
-    /// Adds one entry, in the heap; [#writeBlock] is to follow.
+    /// Adds an entry on the heap. Call [#writeBlock] afterwards.
     ///
-    /// @param first8 the entry's first 8 bytes
-    /// @param rest the 4 after them, if it has 12
+    /// @param first8 the first 8 bytes of the entry
+    /// @param rest the remaining 4 bytes of a 12-byte entry
     final void add(long first8, int rest) {
         Tail current = tail;
         int entryBytes = entryBytes();
@@ -91,8 +92,8 @@ public abstract class BufferedIndex extends IndexFile {
         tail = new Tail(bytes, current.first(), current.count() + 1);
     }
 
-    /// Moves the buffered entries to the file, unforced, if they fill a block. After a failure they
-    /// are still in the heap.
+    /// Writes the buffered entries to the file, without syncing, if they fill a block. After a
+    /// failure they remain on the heap.
     public final void writeBlock() throws IOException {
         if (count() - entriesInFile() >= WRITE_ENTRIES) {
             writeBuffered();
@@ -116,7 +117,7 @@ public abstract class BufferedIndex extends IndexFile {
         tail = new Tail(bytes, current.count() - retained, current.count());
     }
 
-    /// Makes the file hold exactly the entries, unforced. Creates it if it is missing.
+    /// Makes the file hold exactly the entries, without syncing. Creates the file if it is missing.
     public final void write() throws IOException {
         writeBuffered();
         if (!isTrimmed) {
@@ -125,7 +126,7 @@ public abstract class BufferedIndex extends IndexFile {
         }
     }
 
-    /// Writes the file and releases the heap.
+    /// Writes the file and releases the heap buffer.
     public final void seal() throws IOException {
         write();
         startTailAt(count());
@@ -149,11 +150,11 @@ public abstract class BufferedIndex extends IndexFile {
         isTrimmed = false;
     }
 
-    // --- reading ---------------------------------------------------------------------------------
+    // --- Reading ---------------------------------------------------------------------------------
 
     /// Finds the last entry whose key is at most `target`.
     ///
-    /// @return null when all keys are greater
+    /// @return null if all keys are greater
     final @Nullable Found floor(long target, Key key) throws IOException {
         Tail current = tail;
         int first = current.first();
@@ -162,7 +163,7 @@ public abstract class BufferedIndex extends IndexFile {
         return found != null ? found : floorInFile(first, target, key);
     }
 
-    /// @return null when there is no such entry
+    /// Returns the entry with the given number, or null if it does not exist.
     final @Nullable Found entry(int number) throws IOException {
         Tail current = tail;
         if (number < 0 || number >= current.count()) {

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A file of sorted entries of one fixed size. It is read one block at a time, without a lock.
 public abstract class IndexFile {
-    /// Entries that one read returns.
+    /// The number of entries per read.
     static final int READ_ENTRIES = 128;
 
-    /// Reads of a search that are aimed by extrapolation, before it falls back to bisection.
+    /// The number of reads that a search positions by extrapolation before it falls back to
+    /// bisection.
     private static final int EXTRAPOLATIONS = 4;
 
     /// The value by which a search orders entries.
@@ -22,17 +23,19 @@ public abstract class IndexFile {
         long of(ByteBuffer bytes, int entryAt);
     }
 
-    /// @param bytes contains the entry, at index `at`
-    /// @param number of the entry in the index, from 0
+    /// @param bytes a buffer that contains the entry at index `at`
+    /// @param number the zero-based number of the entry in the index
     record Found(ByteBuffer bytes, int at, int number) {}
 
     private final HandleCache handles;
-    // A node has many segments and reads few of their indexes, so the path is not kept.
+    // The path is computed on demand, because a node has many segments and reads few of their
+    // indexes.
     private final Supplier<Path> file;
     private volatile int entriesInFile;
-    // Whether the file may hold changes that are not durable. Unknown, and so true, at first.
+    // Whether the file may hold changes that are not durable. Initially true, because it is
+    // unknown.
     private volatile boolean unforced = true;
-    // Whether it certainly does, because this process made them.
+    // Whether this process has made changes that are not yet durable.
     private volatile boolean changed;
 
     IndexFile(HandleCache handles, Supplier<Path> file) {
@@ -50,28 +53,29 @@ public abstract class IndexFile {
         return handles.disk().exists(file());
     }
 
-    /// Valid entries at the start of the file. Other bytes may follow them.
+    /// Returns the number of valid entries at the start of the file. Other bytes may follow them.
     final int entriesInFile() {
         return entriesInFile;
     }
 
-    /// Raise it after writing entries, and lower it before removing them.
+    /// Sets the number of valid entries. Raise it after writing entries, and lower it before
+    /// removing them.
     final void entriesInFile(int count) {
         entriesInFile = count;
     }
 
-    /// The number of entries in a file of this size.
+    /// Returns the number of entries in a file of the given size.
     final int entriesIn(long sizeBytes) throws CorruptIndexException {
         if (sizeBytes % entryBytes() != 0 || sizeBytes > Integer.MAX_VALUE) {
             throw new CorruptIndexException(
-                    file(), "has " + sizeBytes + " bytes, no multiple of " + entryBytes());
+                    file(), "has " + sizeBytes + " bytes, which is not a multiple of " + entryBytes());
         }
         return (int) (sizeBytes / entryBytes());
     }
 
-    // --- writing ---------------------------------------------------------------------------------
+    // --- Writing ---------------------------------------------------------------------------------
 
-    /// Writes `entries` after the valid ones, unforced. Creates the file if it is missing.
+    /// Writes `entries` after the valid ones, without syncing. Creates the file if it is missing.
     final void writeAtEnd(ByteBuffer entries) throws IOException {
         FileLease lease = handles.lease(file());
         try {
@@ -82,7 +86,8 @@ public abstract class IndexFile {
         }
     }
 
-    /// Removes the bytes after the valid entries, unforced. Creates the file if it is missing.
+    /// Removes the bytes after the valid entries, without syncing. Creates the file if it is
+    /// missing.
     final void trim() throws IOException {
         FileLease lease = handles.lease(file());
         try {
@@ -98,14 +103,14 @@ public abstract class IndexFile {
         changed = true;
     }
 
-    // --- forcing ---------------------------------------------------------------------------------
+    // --- Syncing ---------------------------------------------------------------------------------
 
-    /// Makes the file durable; costs nothing when it is.
+    /// Makes the file durable. Does nothing if it already is.
     public void force() throws IOException {
         if (!unforced) {
             return;
         }
-        // Cleared first, so that a concurrent write is not forgotten.
+        // Clear the flags first, so that a concurrent write is not missed.
         forced();
         boolean forced = false;
         try {
@@ -123,14 +128,14 @@ public abstract class IndexFile {
         }
     }
 
-    /// As [#force], for a file that was durable when it was opened.
+    /// Like [#force], for a file that was durable when it was opened.
     public final void forceWritten() throws IOException {
         if (changed) {
             force();
         }
     }
 
-    /// Whether the file holds exactly the entries, and this process has forced its changes.
+    /// Whether the file holds exactly the entries, and this process has synced its changes.
     public boolean isWritten() {
         return !changed;
     }
@@ -141,7 +146,7 @@ public abstract class IndexFile {
         changed = false;
     }
 
-    /// Records that another process may have changed the file without forcing it.
+    /// Records that another process may have changed the file without syncing it.
     final void mayBeUnforced() {
         unforced = true;
     }
@@ -150,11 +155,11 @@ public abstract class IndexFile {
         return unforced;
     }
 
-    // --- reading ---------------------------------------------------------------------------------
+    // --- Reading ---------------------------------------------------------------------------------
 
-    /// Reads `count` entries from number `first` on; fewer if they were truncated meanwhile.
+    /// Reads `count` entries starting at number `first`, or fewer after a concurrent truncation.
     ///
-    /// @return whole entries, from index 0 to the limit
+    /// @return a buffer of whole entries, from index 0 to the limit
     final ByteBuffer read(int first, int count) throws IOException {
         ByteBuffer block = ByteBuffer.allocate(count * entryBytes());
         long position = (long) first * entryBytes();
@@ -163,7 +168,7 @@ public abstract class IndexFile {
             int bytes = lease.file().read(block, position);
             if (block.hasRemaining() && first + count <= entriesInFile) {
                 throw new CorruptIndexException(
-                        file(), "ends at byte " + (position + bytes) + ", entries were expected");
+                        file(), "ends unexpectedly at byte " + (position + bytes));
             }
             return block.flip().limit(bytes - bytes % entryBytes());
         } finally {
@@ -172,10 +177,10 @@ public abstract class IndexFile {
     }
 
     /// Searches the first `count` entries of the file for the last whose key is at most `target`.
-    /// It starts at the end, where most readers are. Keys tend to rise evenly, so each block
-    /// predicts the next one, and two or three reads are usual.
+    /// The search starts at the end, where most readers are. Keys tend to increase evenly, so each
+    /// block predicts the next one, and two or three reads usually suffice.
     ///
-    /// @return null when all keys are greater
+    /// @return null if all keys are greater
     final @Nullable Found floorInFile(int count, long target, Key key) throws IOException {
         Found floor = null;
         int low = 0;
@@ -207,9 +212,9 @@ public abstract class IndexFile {
         return floor;
     }
 
-    /// As [#floorInFile], in the first `count` entries of `bytes`.
+    /// Like [#floorInFile], but searches the first `count` entries of `bytes`.
     ///
-    /// @param first number of the entry at index 0
+    /// @param first the number of the entry at index 0
     final @Nullable Found floorIn(ByteBuffer bytes, int count, int first, long target, Key key) {
         int entryBytes = entryBytes();
         int low = 0;

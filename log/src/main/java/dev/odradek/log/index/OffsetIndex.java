@@ -6,20 +6,21 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// Where in the segment an offset lies, roughly: one entry about every `index.interval.bytes`.
+/// A sparse index from offset to position in the segment, with one entry about every
+/// `index.interval.bytes`.
 ///
 /// ```
 /// 0        4          8
 /// | offset | position |      offset of a batch's last record, relative to the base offset; the
-///                            byte position of the batch; both int32, both rising
+///                            byte position of the batch; both int32, both increasing
 /// ```
 ///
 /// Source: Kafka 4.3.1 OffsetIndex.
 public final class OffsetIndex extends BufferedIndex {
     public static final int ENTRY_BYTES = 8;
 
-    /// @param offset last offset of the batch, absolute
-    /// @param position where the batch begins in the segment, bytes
+    /// @param offset the absolute last offset of the batch
+    /// @param position the byte position of the batch in the segment
     public record Entry(long offset, int position) {}
 
     private static final Key BY_OFFSET = ByteBuffer::getInt;
@@ -45,12 +46,12 @@ public final class OffsetIndex extends BufferedIndex {
         return RETAINED_ENTRIES;
     }
 
-    /// Takes the file as it is, after a check of its last entry.
+    /// Opens the existing file after a sanity check of its last entry.
     ///
-    /// @param sizeBytes of the file
-    /// @param segmentBytes of the segment: no entry points beyond
-    /// @throws CorruptIndexException when its size or its last entry is impossible, as in a file
-    ///   that Apache Kafka has preallocated and not trimmed
+    /// @param sizeBytes the size of the file
+    /// @param segmentBytes the size of the segment, beyond which no entry may point
+    /// @throws CorruptIndexException if the size or the last entry is invalid, as in a file that
+    ///   Apache Kafka has preallocated and not trimmed
     public void open(long sizeBytes, int segmentBytes) throws IOException {
         adopt(entriesIn(sizeBytes));
         Found found = entry(count() - 1);
@@ -65,34 +66,35 @@ public final class OffsetIndex extends BufferedIndex {
                 || last.position() < positionMin
                 || last.position() >= segmentBytes) {
             throw new CorruptIndexException(
-                    file(), "ends with " + last + ", base offset is " + baseOffset);
+                    file(), "has the invalid last entry " + last + " for base offset " + baseOffset);
         }
     }
 
-    /// Takes the file, which is durable, as it was when it was closed, without reading it.
+    /// Opens a durable file in the state in which it was closed, without reading it.
     ///
-    /// @param lastIndexedOffset of the last entry; the base offset when there is none
+    /// @param lastIndexedOffset the offset of the last entry, or the base offset if the index is
+    ///   empty
     public void resume(int entryCount, long lastIndexedOffset) {
         adopt(entryCount);
         forced();
         lastOffset = lastIndexedOffset;
     }
 
-    /// Offset of the last entry; the base offset when there is none.
+    /// Returns the offset of the last entry, or the base offset if the index is empty.
     public long lastOffset() {
         return lastOffset;
     }
 
-    /// Whether `offset` can be told relative to the base offset.
+    /// Whether `offset` can be represented relative to the base offset.
     public boolean canAppend(long offset) {
         long relative = offset - baseOffset;
         return relative >= 0 && relative <= Integer.MAX_VALUE;
     }
 
-    /// Adds an entry behind the others; one that is not behind them is left out.
+    /// Appends an entry. An offset that is not greater than the last one is ignored.
     ///
-    /// @param offset one that [#canAppend]
-    /// @param position of the batch, bytes
+    /// @param offset an offset that satisfies [#canAppend]
+    /// @param position the byte position of the batch
     public void append(long offset, int position) {
         if (count() == 0 || offset > lastOffset) {
             add(((offset - baseOffset) << 32) | position, 0);
@@ -100,24 +102,24 @@ public final class OffsetIndex extends BufferedIndex {
         }
     }
 
-    /// @return the last entry at or below `offset`; the base offset at position 0 when there is
-    ///   none
+    /// Returns the last entry at or below `offset`, or the base offset at position 0 if no entry
+    /// qualifies.
     public Entry floor(long offset) throws IOException {
         Found found = floor(Math.min(offset - baseOffset, Integer.MAX_VALUE), BY_OFFSET);
         return found == null ? new Entry(baseOffset, 0) : toEntry(found);
     }
 
-    /// The first entry whose position is at least `position`: an offset that a read up to there
-    /// cannot pass.
+    /// Finds the first entry whose position is at least `position`. Its offset is an upper bound
+    /// for a read that ends at `position`.
     ///
-    /// @return its offset; -1 when there is none
+    /// @return the offset of that entry, or -1 if there is no such entry
     public long offsetAtOrAfterPosition(int position) throws IOException {
         Found below = floor((long) position - 1, (bytes, at) -> bytes.getInt(at + Integer.BYTES));
         Found next = entry(below == null ? 0 : below.number() + 1);
         return next == null ? -1 : toEntry(next).offset();
     }
 
-    /// Drops the entries at or above `offset`.
+    /// Removes the entries at or above `offset`.
     public void truncateTo(long offset) throws IOException {
         Found below = floor(offset - 1 - baseOffset, BY_OFFSET);
         truncate(below == null ? 0 : below.number() + 1);
@@ -126,7 +128,7 @@ public final class OffsetIndex extends BufferedIndex {
         loadTail();
     }
 
-    /// Drops all entries.
+    /// Removes all entries.
     public void clear() {
         truncate(0);
         lastOffset = baseOffset;

@@ -6,20 +6,20 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// Which offset first reached a timestamp, roughly.
+/// A sparse index from timestamp to the offset at which it was first reached.
 ///
 /// ```
 /// 0           8        12
-/// | timestamp | offset |     greatest timestamp so far, epoch ms, int64; last offset of the batch
-///                            that has it, relative to the base offset, int32; timestamps rise
+/// | timestamp | offset |     largest timestamp so far, epoch ms, int64; last offset of the batch
+///                            that has it, relative to the base offset, int32; timestamps increase
 /// ```
 ///
-/// A sealed segment's last entry is its greatest timestamp. Source: Kafka 4.3.1 TimeIndex.
+/// The last entry of a sealed segment holds its largest timestamp. Source: Kafka 4.3.1 TimeIndex.
 public final class TimeIndex extends BufferedIndex {
     public static final int ENTRY_BYTES = 12;
 
-    /// @param timestampMs greatest timestamp up to `offset`; -1 for none
-    /// @param offset last offset of the batch with that timestamp, absolute
+    /// @param timestampMs the largest timestamp up to `offset`, or -1 for none
+    /// @param offset the absolute last offset of the batch with that timestamp
     public record Entry(long timestampMs, long offset) {}
 
     private static final Key BY_TIMESTAMP = ByteBuffer::getLong;
@@ -38,16 +38,16 @@ public final class TimeIndex extends BufferedIndex {
         return ENTRY_BYTES;
     }
 
-    /// None: workers do the look-ups by time.
+    /// Returns 0, because lookups by timestamp run on worker threads.
     @Override
     int retainedEntries() {
         return 0;
     }
 
-    /// Takes the file as it is, after a check of its first and last entries.
+    /// Opens the existing file after a sanity check of its first and last entries.
     ///
-    /// @throws CorruptIndexException when its size or its last entry is impossible, as in a file
-    ///   that Apache Kafka has preallocated and not trimmed
+    /// @throws CorruptIndexException if the size or the last entry is invalid, as in a file that
+    ///   Apache Kafka has preallocated and not trimmed
     public void open(long sizeBytes) throws IOException {
         adopt(entriesIn(sizeBytes));
         last = entryOrNone(count() - 1);
@@ -56,30 +56,25 @@ public final class TimeIndex extends BufferedIndex {
                 || (first != null && last.timestampMs() <= first.timestampMs())) {
             throw new CorruptIndexException(
                     file(),
-                    "ends with "
-                            + last
-                            + ", begins with "
-                            + (first == null ? last : first)
-                            + ", base offset is "
-                            + baseOffset);
+                    "has the invalid last entry " + last + " for first entry " + (first == null ? last : first) + " and base offset " + baseOffset);
         }
     }
 
-    /// Takes the file, which is durable, as it was when it was closed, without reading it.
+    /// Opens a durable file in the state in which it was closed, without reading it.
     ///
-    /// @param lastEntry timestamp -1 at the base offset when there is none
+    /// @param lastEntry timestamp -1 at the base offset if the index is empty
     public void resume(int entryCount, Entry lastEntry) {
         adopt(entryCount);
         forced();
         last = lastEntry;
     }
 
-    /// The last entry; timestamp -1 at the base offset when there is none.
+    /// Returns the last entry, or timestamp -1 at the base offset if the index is empty.
     public Entry last() {
         return last;
     }
 
-    /// Adds an entry if its timestamp is greater than all before.
+    /// Appends an entry if its timestamp is greater than all earlier ones.
     public void append(Entry entry) {
         Entry previous = last;
         if (entry.timestampMs() > previous.timestampMs() && entry.offset() >= previous.offset()) {
@@ -88,20 +83,21 @@ public final class TimeIndex extends BufferedIndex {
         }
     }
 
-    /// @return the last entry at or below `timestampMs`; -1 at the base offset when there is none
+    /// Returns the last entry at or below `timestampMs`, or timestamp -1 at the base offset if no
+    /// entry qualifies.
     public Entry floor(long timestampMs) throws IOException {
         Found found = floor(timestampMs, BY_TIMESTAMP);
         return found == null ? none() : toEntry(found);
     }
 
-    /// Drops the entries at or above `offset`.
+    /// Removes the entries at or above `offset`.
     public void truncateTo(long offset) throws IOException {
         Found below = floor(offset - 1 - baseOffset, (bytes, at) -> bytes.getInt(at + Long.BYTES));
         truncate(below == null ? 0 : below.number() + 1);
         last = entryOrNone(count() - 1);
     }
 
-    /// Drops all entries.
+    /// Removes all entries.
     public void clear() {
         truncate(0);
         last = none();

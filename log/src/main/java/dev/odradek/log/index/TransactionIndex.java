@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The aborted transactions whose marker lies in the segment, in the order of their markers. Few
-/// segments have any, so there is no file until the first.
+/// The aborted transactions whose markers are in the segment, in marker order. Few segments have
+/// any, so the file is created with the first entry.
 ///
 /// ```
 /// 0         2             10             18            26                   34
@@ -23,7 +23,8 @@ public final class TransactionIndex extends IndexFile {
     private static final int LAST_OFFSET_AT = 18;
     private static final Key BY_LAST_OFFSET = (bytes, at) -> bytes.getLong(at + LAST_OFFSET_AT);
 
-    // No marker is above it, so a read at the end of the log does not need the file.
+    // An upper bound on the marker offsets, so that a read at the end of the log does not need the
+    // file.
     private volatile long lastOffsetMax = Long.MAX_VALUE;
 
     public TransactionIndex(HandleCache handles, Supplier<Path> file) {
@@ -36,11 +37,11 @@ public final class TransactionIndex extends IndexFile {
         return ENTRY_BYTES;
     }
 
-    /// Takes the file as it is.
+    /// Opens and validates the existing file.
     ///
-    /// @param sizeBytes 0 when there is none
-    /// @param startOffset no transaction can have ended before
-    /// @throws CorruptIndexException when it is not whole or not of this segment
+    /// @param sizeBytes 0 if the file does not exist
+    /// @param startOffset the lowest valid marker offset
+    /// @throws CorruptIndexException if the file is incomplete or does not belong to this segment
     public void open(long sizeBytes, long startOffset) throws IOException {
         int count = entriesIn(sizeBytes);
         entriesInFile(count);
@@ -51,14 +52,14 @@ public final class TransactionIndex extends IndexFile {
                 AbortedTransaction entry = entryAt(block, at);
                 if (block.getShort(at) != VERSION || entry.lastOffset() < startOffset) {
                     throw new CorruptIndexException(
-                            file(), "holds " + entry + ", base offset is " + startOffset);
+                            file(), "has the invalid entry " + entry + " for base offset " + startOffset);
                 }
                 lastOffsetMax = entry.lastOffset();
             }
         }
     }
 
-    /// Takes the file, which is durable, as it was when it was closed, without reading it.
+    /// Opens a durable file in the state in which it was closed, without reading it.
     public void resume(int entryCount) {
         entriesInFile(entryCount);
     }
@@ -67,7 +68,7 @@ public final class TransactionIndex extends IndexFile {
         return entriesInFile();
     }
 
-    /// Adds an entry, straight to the file.
+    /// Appends an entry directly to the file.
     public void append(AbortedTransaction aborted) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES);
         bytes.putShort(VERSION)
@@ -81,24 +82,24 @@ public final class TransactionIndex extends IndexFile {
         entriesInFile(count() + 1);
     }
 
-    /// Takes room in the file for entries to come, so that adding them cannot fail for want of it.
+    /// Reserves file space for upcoming entries, so that appending them cannot fail on a full disk.
     public void reserve(int entries) throws IOException {
         if (entries > 0) {
             writeAtEnd(ByteBuffer.allocate(entries * ENTRY_BYTES));
         }
     }
 
-    /// Gives back what was reserved and not used.
+    /// Releases reserved space that was not used.
     public void cutReserved() throws IOException {
         if (exists()) {
             trim();
         }
     }
 
-    /// Collects the aborted transactions that touch the offsets `[from, until)`.
+    /// Collects the aborted transactions that overlap the offsets `[from, until)`.
     ///
-    /// @param into takes them
-    /// @return whether no later segment can hold more of them
+    /// @param into receives the transactions
+    /// @return true if the result is complete, so that later segments need not be searched
     public boolean collect(long from, long until, List<AbortedTransaction> into)
             throws IOException {
         int count = count();
@@ -121,13 +122,13 @@ public final class TransactionIndex extends IndexFile {
         return false;
     }
 
-    /// How many of the first `count` entries have their marker below `offset`.
+    /// Returns how many of the first `count` entries have their marker below `offset`.
     private int countBelow(long offset, int count) throws IOException {
         Found below = floorInFile(count, offset - 1, BY_LAST_OFFSET);
         return below == null ? 0 : below.number() + 1;
     }
 
-    /// Drops the entries whose marker is at or above `offset`.
+    /// Removes the entries whose marker is at or above `offset`.
     public void truncateTo(long offset) throws IOException {
         if (count() > 0) {
             entriesInFile(countBelow(offset, count()));
@@ -135,7 +136,7 @@ public final class TransactionIndex extends IndexFile {
         }
     }
 
-    /// Drops all entries.
+    /// Removes all entries.
     public void clear() throws IOException {
         entriesInFile(0);
         cutReserved();

@@ -1,8 +1,9 @@
-/// The three indexes beside a segment: offsets (.index), timestamps (.timeindex), aborted
-/// transactions (.txnindex). Entries are read on demand through the handle cache. Only the newest
-/// entries of an active segment are in the heap: at most 1.5 KiB.
+/// The three indexes of a segment: offsets (`.index`), timestamps (`.timeindex`) and aborted
+/// transactions (`.txnindex`). Entries are read on demand through the handle cache. Only the newest
+/// entries of an active segment, at most 1.5 KiB, are on the heap.
 ///
-/// Threads: one writer at a time (the log's write lock); look-ups from any thread, without a lock.
+/// Threads: one writer at a time, under the log's write lock. Lookups take no lock and may run on
+/// any thread.
 @NullMarked
 package dev.odradek.log.index;
 

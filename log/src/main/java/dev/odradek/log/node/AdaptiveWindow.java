@@ -50,10 +50,10 @@ final class AdaptiveWindow {
 
     /// One round of background flushes.
     ///
-    /// @param logCount logs that had unflushed records
-    /// @param bytes of these records
-    /// @param gatheredMs time in which they were appended
-    /// @param durationMs time that the round took
+    /// @param logCount the number of logs that had unflushed records
+    /// @param bytes the size of those records
+    /// @param gatheredMs the time during which they were appended
+    /// @param durationMs the duration of the round
     record Round(int logCount, long bytes, long gatheredMs, long durationMs) {
         long overheadBytes() {
             return logCount * OVERHEAD_BYTES_PER_LOG;
@@ -75,7 +75,8 @@ final class AdaptiveWindow {
         return lengthMs;
     }
 
-    /// Whether it has to shrink again, which takes rounds even if nothing is written.
+    /// Whether the window is longer than its minimum. Shrinking it takes further rounds, even if
+    /// nothing is written.
     boolean isGrown() {
         return lengthMs > limits.lengthMs();
     }
@@ -106,7 +107,7 @@ final class AdaptiveWindow {
         return Math.min((double) PAUSE_PER_BUSY_TIME * round.durationMs(), untilStreamingMs);
     }
 
-    /// The shortest window whose rounds are at least `pauseMs` apart, within the limits.
+    /// Returns the shortest window, within the limits, whose rounds are at least `pauseMs` apart.
     private long windowWithPause(double pauseMs) {
         long windowMs = limits.lengthMs();
         while (windowMs < 2 * pauseMs && windowMs < limits.lengthMsMax()) {
@@ -115,7 +116,7 @@ final class AdaptiveWindow {
         return windowMs;
     }
 
-    /// @return whether the excess overhead of recent rounds is more than a burst
+    /// @return whether the excess overhead of recent rounds has used up the burst allowance
     private boolean chargeOverhead(Round round, long nowMs) {
         double allowed = round.bytes() + ALLOWED_BYTES_PER_MS * (nowMs - lastRoundMs);
         lastRoundMs = nowMs;

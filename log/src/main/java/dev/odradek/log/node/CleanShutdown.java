@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes all logs: a few each by itself, many of one directory together. Then what they still have
-/// to write is written first, and their file system is forced once.
+/// Closes the logs of a directory at shutdown. A few logs are closed individually. With many, all
+/// remaining data is written first and the file system is then synced once.
 final class CleanShutdown {
     private static final Logger log = LoggerFactory.getLogger(CleanShutdown.class);
 
@@ -28,12 +28,12 @@ final class CleanShutdown {
     private final FileSystemFlush fileSystem;
     private final Tasks tasks;
     private int threads;
-    // Directories of the logs that did not close well.
+    // The directories of the logs that did not close cleanly.
     private final Set<Path> failed = ConcurrentHashMap.newKeySet();
     private final Queue<LogSummary> summaries = new ConcurrentLinkedQueue<>();
 
-    /// @param fileSystem of the log directory
-    /// @param threads for one log directory
+    /// @param fileSystem flushes the file system of the log directory
+    /// @param threads the number of threads for one log directory
     CleanShutdown(Disk disk, FileSystemFlush fileSystem, Tasks tasks, int threads) {
         this.disk = disk;
         this.fileSystem = fileSystem;
@@ -43,7 +43,7 @@ final class CleanShutdown {
 
     /// Closes the logs of one directory.
     ///
-    /// @return whether all closed well
+    /// @return whether all logs closed cleanly
     boolean close(Path directory, Collection<PartitionLog> logs) {
         List<PartitionLog> dirty = new ArrayList<>();
         for (PartitionLog each : logs) {
@@ -63,7 +63,7 @@ final class CleanShutdown {
         return failed.isEmpty();
     }
 
-    /// What was closed, for the next start.
+    /// Returns the summaries of the closed logs, for the next startup.
     Collection<LogSummary> summaries() {
         return summaries;
     }
@@ -79,16 +79,18 @@ final class CleanShutdown {
                 summaries.add(summary);
             }
         } catch (IOException e) {
-            log.warn("The next start opens {}: {}", each, e.toString());
+            log.warn("Could not summarize {}; the next startup will load it from its files: {}", each, e.toString());
         }
     }
 
-    /// Afterwards the logs have nothing left to force.
+    /// Syncs the logs with a flush of the whole file system, which leaves them nothing to sync on
+    /// close.
     ///
-    /// @return false when each is to be closed by itself, which tells whether it is hurt
+    /// @return false if the logs must be closed individually, which reveals the ones that failed
     private boolean forceTogether(Path directory, Collection<PartitionLog> dirty) {
         try {
-            // Most of what there is to write, and whether this file system tells of all failures.
+            // This flush writes most of the data, and shows whether the file system reports all
+            // failures.
             if (!fileSystem.flush()) {
                 return false;
             }
@@ -100,9 +102,7 @@ final class CleanShutdown {
             return true;
         } catch (IOException e) {
             log.warn(
-                    "Flushing {} as a whole failed, closing log by log: {}",
-                    directory,
-                    e.toString());
+                    "Failed to flush the file system of {}, closing its logs individually: {}", directory, e.toString());
             return false;
         }
     }
@@ -119,8 +119,8 @@ final class CleanShutdown {
         try {
             step.accept(each);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            // The directory must not be taken for one that was closed well.
-            log.error("Closing {} failed: {}", each, e.toString());
+            // The directory must not be marked as cleanly shut down.
+            log.error("Failed to close {}: {}", each, e.toString());
             failed.add(each.directory());
         }
     }

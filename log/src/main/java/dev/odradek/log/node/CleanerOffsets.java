@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Up to where each log is clean: in memory, and in the `cleaner-offset-checkpoint` of the
-/// directory that the log lies in, which is written with every change.
+/// The offset up to which each log is clean. It is kept in memory and in the
+/// `cleaner-offset-checkpoint` of the log's directory, which is written on every change.
 ///
-/// Its monitor guards the offsets in memory. It is shared by all directories, so it is never held
-/// during a write; the directory's own monitor orders the writes.
+/// The monitor guards the offsets in memory. It is shared by all directories, so it is never held
+/// during a write; each directory's own monitor serializes the writes.
 final class CleanerOffsets implements CleanerCheckpoints {
     private static final Logger log = LoggerFactory.getLogger(CleanerOffsets.class);
 
@@ -29,11 +29,11 @@ final class CleanerOffsets implements CleanerCheckpoints {
     private final Function<TopicPartition, @Nullable PartitionLog> futures;
     private final Map<LogDirectory, Map<TopicPartition, Long>> offsets = new HashMap<>();
 
-    /// Reads the files; what they say of logs that are not there, or beyond a log's end, is
-    /// forgotten.
+    /// Reads the checkpoint files. Entries for unknown logs, or beyond a log's end offset, are
+    /// dropped.
     ///
-    /// @param logs the logs that there are
-    /// @param futures the copies of them in other directories that there are
+    /// @param logs looks up the current log of a partition
+    /// @param futures looks up the future log of a partition
     CleanerOffsets(
             List<LogDirectory> directories,
             Function<TopicPartition, @Nullable PartitionLog> logs,
@@ -47,9 +47,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
                 found.putAll(directory.read(OffsetCheckpoint.CLEANER));
             } catch (IOException e) {
                 log.warn(
-                        "{} is not known, its logs will be cleaned from their start on: {}",
-                        directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
-                        e.toString());
+                        "Failed to read {}; the logs in this directory will be cleaned from" + " their start: {}", directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()), e.toString());
             }
             found.entrySet().removeIf(entry -> !isOf(directory, entry.getKey(), entry.getValue()));
             offsets.put(directory, found);
@@ -76,7 +74,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
         return null;
     }
 
-    /// As far as the file in one directory says; null when it does not.
+    /// Returns the offset checkpointed in one directory, or null if it has no entry for the
+    /// partition.
     synchronized @Nullable Long cleanedUpTo(LogDirectory directory, TopicPartition partition) {
         return in(directory).get(partition);
     }
@@ -89,7 +88,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
         }
     }
 
-    /// @return the log's directory; null if the log has changed since it was `seen`
+    /// @return the log's directory, or null if the log has changed since the snapshot
     private synchronized @Nullable LogDirectory putIfCurrent(
             CleanableLog cleaned, LogSnapshot seen, long offset) {
         PartitionLog found = logs.apply(cleaned.topicPartition());
@@ -104,7 +103,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
         return null;
     }
 
-    /// What lies at or behind `offset` is no longer there, and what will be is not clean.
+    /// Lowers the checkpoint after a truncation, because new records at or after `offset` will be
+    /// dirty.
     void truncated(LogDirectory directory, TopicPartition partition, long offset)
             throws IOException {
         synchronized (this) {
@@ -117,8 +117,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
         write(directory);
     }
 
-    /// A copy of the log, begun or complete, in `to` is as clean as the log itself: what is missing
-    /// in it was cleaned away. Durable when this returns.
+    /// Durably records that a partial or complete copy of a log in `to` is as clean as the
+    /// original, so that its offset gaps are attributed to compaction.
     void copied(PartitionLog original, LogDirectory to, long offset) throws IOException {
         synchronized (this) {
             in(to).put(original.topicPartition(), offset);
@@ -126,14 +126,15 @@ final class CleanerOffsets implements CleanerCheckpoints {
         write(to);
     }
 
-    /// The log is gone; another of the same name will be dirty from its start on.
+    /// Removes the checkpoint of a deleted log, so that a new log of the same name is dirty from
+    /// its start.
     void removed(TopicPartition partition) {
         for (LogDirectory directory : directories) {
             removed(directory, partition);
         }
     }
 
-    /// What lies in `directory` is no longer a log, or the copy of one.
+    /// Removes the checkpoint of a log or future log that is no longer in `directory`.
     void removed(LogDirectory directory, TopicPartition partition) {
         synchronized (this) {
             if (in(directory).remove(partition) == null) {
@@ -143,12 +144,10 @@ final class CleanerOffsets implements CleanerCheckpoints {
         try {
             write(directory);
         } catch (IOException e) {
-            // Whoever finds the old offset finds it beyond the new log's end, or cleans less than
-            // there is.
+            // The stale offset is harmless: it is either beyond the new log's end offset, or it
+            // leaves some records uncleaned.
             log.warn(
-                    "{} was not written: {}",
-                    directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
-                    e.toString());
+                    "Failed to write {}: {}", directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()), e.toString());
         }
     }
 

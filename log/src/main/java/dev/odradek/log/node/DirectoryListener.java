@@ -2,15 +2,15 @@ package dev.odradek.log.node;
 
 import java.nio.file.Path;
 
-/// Is told when log directories fail.
+/// Receives notifications of log directory failures.
 public interface DirectoryListener {
-    /// A directory has just failed; from now on nothing in it is appended or acknowledged. Called
-    /// by whoever met the failure, with whatever locks it holds: must not wait.
+    /// Called when a directory has just failed; nothing more in it is appended or acknowledged.
+    /// Runs on the thread that hit the failure, which may hold any locks, and must not block.
     ///
-    /// @param isLast whether no other directory is left
+    /// @param isLast whether this was the last online directory
     void onFailure(Path path, String reason, boolean isLast);
 
-    /// The logs of a failed directory are no longer among the node's logs. Called once for each
-    /// directory, also for those that failed before there was a listener. Must not wait.
+    /// Called when the logs of a failed directory have been removed from the node's logs. Called
+    /// once per directory, including those that failed before the listener was set. Must not block.
     void onOffline(OfflineDirectory directory);
 }

@@ -18,27 +18,27 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Knows the log directories, and decides in which of them a log is made or may move to.
+/// Tracks the log directories, and decides where a log is created or may be moved.
 ///
-/// Threads: any; the directories that are online or cordoned may change between two calls.
+/// Threads: any. The sets of online and cordoned directories may change between calls.
 final class DirectoryPlacement {
     private static final int WISHES_MAX = 10_000;
 
     private final List<LogDirectory> directories;
     private final List<Path> configured;
     private volatile Set<Path> cordoned = Set.of();
-    // Where logs that are not there yet are to be made; bounded, since anybody may ask for
-    // anything.
+    // The preferred directories of logs that do not exist yet. Bounded, because a client can name
+    // arbitrary partitions.
     private final Map<TopicPartition, Path> wishes = new ConcurrentHashMap<>();
 
-    /// @param directories those that could be opened
-    /// @param configured all
+    /// @param directories the directories that could be opened
+    /// @param configured all configured directories
     DirectoryPlacement(List<LogDirectory> directories, List<Path> configured) {
         this.directories = directories;
         this.configured = configured;
     }
 
-    /// From now on no log is placed in these, unless it is assigned there.
+    /// Sets the cordoned directories, in which no log is placed unless it is assigned there.
     void cordon(Set<Path> paths) {
         cordoned = Set.copyOf(paths);
     }
@@ -47,12 +47,12 @@ final class DirectoryPlacement {
         return cordoned.contains(path);
     }
 
-    /// Those that have not failed.
+    /// Returns the directories that have not failed.
     List<LogDirectory> online() {
         return directories.stream().filter(each -> each.health().failure() == null).toList();
     }
 
-    /// The one of this path; null when it is not online.
+    /// Returns the directory with this path, or null if it is not online.
     @Nullable LogDirectory online(Path path) {
         for (LogDirectory each : online()) {
             if (each.path().equals(path)) {
@@ -62,12 +62,12 @@ final class DirectoryPlacement {
         return null;
     }
 
-    /// Those that failed, and those that could not even be opened.
+    /// Returns the number of directories that have failed or could not be opened.
     int offlineCount() {
         return configured.size() - online().size();
     }
 
-    /// The one that a log lies in, online or not.
+    /// Returns the directory that contains the log, whether it is online or not.
     @Nullable LogDirectory holding(PartitionLog log) {
         for (LogDirectory directory : directories) {
             if (directory.holds(log)) {
@@ -77,16 +77,16 @@ final class DirectoryPlacement {
         return null;
     }
 
-    /// Whether `id` is that of another directory than this.
+    /// Whether `id` belongs to a directory other than `directory`.
     boolean isOfAnother(LogDirectory directory, Uuid id) {
         return directories.stream()
                 .anyMatch(each -> !each.equals(directory) && id.equals(each.id()));
     }
 
-    /// Why no log can move into a directory, whichever it is. Source: Kafka 4.3.1
+    /// Checks whether a directory can be the destination of a replica move. Source: Kafka 4.3.1
     /// ReplicaManager.alterReplicaLogDirs, LogManager.isLogDirOnline.
     ///
-    /// @return NONE when one can
+    /// @return the error, or NONE if the destination is valid
     ErrorCode refusal(String destination) {
         boolean known =
                 configured.stream()
@@ -101,29 +101,29 @@ final class DirectoryPlacement {
         return isCordoned(path) ? ErrorCode.INVALID_REPLICA_ASSIGNMENT : ErrorCode.NONE;
     }
 
-    /// Notes a wish: where the log is to be made, should it be one day.
+    /// Records the preferred directory of a log, in case the log is created later.
     void prefer(TopicPartition partition, Path destination) {
         if (wishes.size() < WISHES_MAX || wishes.containsKey(partition)) {
             wishes.put(partition, destination);
         }
     }
 
-    /// Drops the wish for a log.
+    /// Removes the preferred directory of a log.
     void forget(TopicPartition partition) {
         wishes.remove(partition);
     }
 
-    /// Decides where a log is made; a wish for it is done with.
+    /// Chooses the directory for a new log, and consumes its preferred directory, if any.
     ///
-    /// @param assigned where the cluster has the replica; null when it is a new one that nobody has
-    ///   a place for yet
-    /// @param logs the logs that there are
+    /// @param assigned the replica's directory in the cluster metadata, or null for a new replica
+    ///   that has no directory yet
+    /// @param logs the existing logs
     /// @param pending the number of logs that are still being created in a directory
-    /// @param responds whether a directory takes a new log without delay
-    /// @return the one wished for, if it is online; else the assigned one; else the one with the
-    ///   fewest logs, of those that respond if any does
-    /// @throws LogFailureException when the replica may lie in a directory that is offline: it must
-    ///   not be made again, empty, elsewhere
+    /// @param responds whether a directory can take a new log without delay
+    /// @return the preferred directory if it is online; otherwise the assigned one; otherwise the
+    ///   one with the fewest logs, preferring responsive directories
+    /// @throws LogFailureException if the replica may be in an offline directory, in which case it
+    ///   must not be recreated empty elsewhere
     LogDirectory choose(
             TopicPartition partition,
             @Nullable Uuid assigned,
@@ -145,14 +145,13 @@ final class DirectoryPlacement {
             if (offlineCount() > 0) {
                 throw new LogFailureException(
                         directories.getFirst().path(),
-                        "is not used for a replica that may lie in another log directory, which is"
-                                + " offline",
+                        "cannot create the log here, because the replica may be in another log" + " directory that is offline",
                         null);
             }
         }
         if (online.isEmpty()) {
             throw new LogFailureException(
-                    directories.getFirst().path(), "is offline, as all log directories are", null);
+                    directories.getFirst().path(), "cannot create the log, because all log directories are offline", null);
         }
         return fewest(online, logs, pending, responds);
     }
@@ -164,8 +163,8 @@ final class DirectoryPlacement {
             Predicate<LogDirectory> responds) {
         List<LogDirectory> open =
                 online.stream().filter(each -> !cordoned.contains(each.path())).toList();
-        // The controller places nothing on a node without one that is not; it may have known
-        // otherwise a moment ago.
+        // The controller places no replicas on a node whose directories are all cordoned, but its
+        // view may have been stale.
         List<LogDirectory> candidates = open.isEmpty() ? online : open;
         if (candidates.size() == 1) {
             return candidates.getFirst();
@@ -185,7 +184,7 @@ final class DirectoryPlacement {
                 return directory;
             }
         }
-        // A directory that is merely busy comes before one that is stalled.
+        // Prefer a directory that is merely busy to a stalled one.
         return byCount.stream()
                 .filter(each -> !each.health().isStalled())
                 .findFirst()

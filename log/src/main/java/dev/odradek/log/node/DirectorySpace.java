@@ -23,7 +23,7 @@ final class DirectorySpace {
     DirectorySpace(Disk disk, Tasks tasks, Path path) {
         this.disk = disk;
         this.path = path;
-        // A frozen file system still reports its size, so this is tried during a stall too.
+        // A frozen file system still reports its size, so the measurement also runs during a stall.
         this.worker = new TimedWorker(tasks.pool("log-space", 1), () -> false);
     }
 

@@ -15,7 +15,7 @@ final class DirectoryUpkeep {
     private static final Logger log = LoggerFactory.getLogger(DirectoryUpkeep.class);
     private static final BugLog bugs = new BugLog(log);
 
-    // After the start, which has more urgent work.
+    // Delayed until after startup, which has more urgent work.
     private static final long WATCH_DELAY_MS = 1_000;
 
     private final LogDirectory directory;
@@ -55,7 +55,8 @@ final class DirectoryUpkeep {
                 () -> checkpoints.writeHighWatermarks(directory));
     }
 
-    /// A failure of one log does not skip the others.
+    /// Applies `action` to each log in the directory. A failure in one log does not skip the
+    /// others.
     private void forEach(Consumer<LogUpkeep> action) {
         for (PartitionLog each : logs) {
             try {

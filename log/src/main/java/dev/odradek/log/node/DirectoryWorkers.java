@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// Threads start on demand and exit when idle. Thread-safe.
 final class DirectoryWorkers implements LogScheduler, AutoCloseable {
-    /// A flush uses no processor while it waits, and a device serves many flushes at once.
+    /// A flush uses no CPU while it waits, and a device can serve many flushes at once.
     private static final int FLUSHES_PER_IO_THREAD = 8;
 
     /// One long task, such as a background flush, must not hold up all others.
@@ -44,7 +44,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     private volatile BooleanSupplier behind = () -> false;
     private volatile Runnable onWritten = () -> {};
 
-    /// @param directory as it is named in `settings`
+    /// @param directory the path as it appears in `settings`
     DirectoryWorkers(
             Clock clock,
             Tasks tasks,
@@ -64,13 +64,14 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
                         clock, writers::execute, queuedBytesMax(settings.directories().size()));
     }
 
-    /// A sixteenth of the heap's size for each directory, and at most a quarter for all together.
+    /// Returns the write queue limit of one directory: a sixteenth of the maximum heap size, and at
+    /// most a quarter across all directories.
     private static long queuedBytesMax(int directoryCount) {
         long share = Runtime.getRuntime().maxMemory() / Math.max(16, 4L * directoryCount);
         return Math.min(share, QUEUED_BYTES_MAX);
     }
 
-    /// Appends the directory's position in `log.dirs`.
+    /// Returns `purpose` with the directory's position in `log.dirs` appended.
     String poolName(String purpose) {
         return purpose + "-" + number;
     }
@@ -90,9 +91,10 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         timers.later(flushers, delayMs, flush);
     }
 
-    /// Runs `task` repeatedly, each time `intervalMs` after it ended.
+    /// Runs `task` repeatedly, with `intervalMs` between the end of one run and the start of the
+    /// next.
     ///
-    /// @param intervalMs `Long.MAX_VALUE` for never
+    /// @param intervalMs `Long.MAX_VALUE` disables the task
     void every(long initialDelayMs, long intervalMs, Runnable task) {
         if (intervalMs != Long.MAX_VALUE) {
             later(
@@ -121,7 +123,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         onWritten.run();
     }
 
-    /// Sets the listener that runs after each [#wrote], on the thread that wrote.
+    /// Sets the listener that runs after each [#wrote], on the writing thread.
     void whenWritten(Runnable listener) {
         onWritten = listener;
     }
@@ -131,7 +133,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         return behind.getAsBoolean();
     }
 
-    /// Sets the test for whether flushes lag too far behind appends.
+    /// Sets the predicate that reports whether flushes lag too far behind appends.
     void whenBehind(BooleanSupplier test) {
         behind = test;
     }
@@ -149,7 +151,8 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         return taken;
     }
 
-    /// Waits for the tasks that were submitted. Appends go first, since they start the others.
+    /// Waits for the submitted tasks. The append pool closes first, because appends submit the
+    /// other tasks.
     @Override
     public void close() {
         writers.close();

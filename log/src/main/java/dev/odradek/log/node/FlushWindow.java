@@ -1,9 +1,11 @@
 package dev.odradek.log.node;
 
-/// For how long records may stay unflushed where no topic setting requires a flush.
+/// How long records may stay unflushed when no topic config requires a flush.
 ///
-/// @param lengthMs about how much a power cut loses; 0 leaves flushing to the operating system
-/// @param lengthMsMax how far an [AdaptiveWindow] may grow; `lengthMs` for a fixed window
+/// @param lengthMs roughly how much data a power failure can lose; 0 leaves flushing to the
+///   operating system
+/// @param lengthMsMax the limit to which an [AdaptiveWindow] may grow; equal to `lengthMs` for a
+///   fixed window
 /// @param slowsAppends whether appends wait for their flush while records have been unflushed for
 ///   more than twice the window
 public record FlushWindow(long lengthMs, long lengthMsMax, boolean slowsAppends) {
@@ -15,21 +17,21 @@ public record FlushWindow(long lengthMs, long lengthMsMax, boolean slowsAppends)
     public FlushWindow {
         if (lengthMs < 0 || lengthMsMax < lengthMs) {
             throw new IllegalArgumentException(
-                    "a window of " + lengthMs + " to " + lengthMsMax + " ms");
+                    "Invalid flush window of " + lengthMs + " to " + lengthMsMax + " ms");
         }
     }
 
-    /// A fixed window.
+    /// Creates a fixed window.
     public FlushWindow(long lengthMs, boolean slowsAppends) {
         this(lengthMs, lengthMs, slowsAppends);
     }
 
-    /// A fixed window that appends never wait for.
+    /// Returns a fixed window that never delays appends.
     public static FlushWindow ofMs(long lengthMs) {
         return new FlushWindow(lengthMs, false);
     }
 
-    /// A window that grows from `lengthMs` to 30 seconds while flushing is expensive.
+    /// Returns a window that grows from `lengthMs` up to 30 seconds while flushing is expensive.
     public static FlushWindow adaptive(long lengthMs) {
         return new FlushWindow(lengthMs, ADAPTIVE_MS_MAX, false);
     }

@@ -22,21 +22,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The copies of logs on their way into other log directories, and how one takes the place of the
-/// log that it was copied from:
+/// Manages future logs, the copies of logs that are being moved to another log directory, and swaps
+/// each one with its source log:
 ///
-/// | step | on the device before the next | a crash here leaves |
+/// | step | durable before the next step | result of a crash |
 /// | --- | --- | --- |
-/// | the copy gets the last records, and is closed as for a clean stop | all of it | both: the copying goes on |
-/// | the old log's directory becomes `-delete` | the name | the copy alone, complete: it is the log |
-/// | the copy's directory gets the log's name | the name | the new log |
+/// | append the last records to the future log and close it cleanly | everything | both logs; copying resumes |
+/// | rename the source directory to `-delete` | the name | only the complete future log, which is promoted |
+/// | rename the future directory to the partition's name | the name | the new log |
 ///
-/// So there is at no time more than one directory that bears the log's name, which Kafka would
-/// refuse to start with. As long as there is a copy the cleaner leaves the log alone: what it took
-/// from behind the copy's end, such as a tombstone, would be missing in the copy, which has what
-/// that was to take away.
+/// At most one directory has the partition's name at any time; Kafka would refuse to start with
+/// two. Cleaning of the source log is paused while a future log exists. Otherwise the cleaner could
+/// remove a tombstone that has not been copied yet, and the future log would keep the records that
+/// the tombstone deletes.
 ///
-/// Threads: every change under the partition's lock in [PartitionLocks], but for [#forget].
+/// Threads: every change except [#forget] runs under the partition's lock in [PartitionLocks].
 final class FutureLogs {
     private static final Logger log = LoggerFactory.getLogger(FutureLogs.class);
 
@@ -46,7 +46,7 @@ final class FutureLogs {
     private final Map<TopicPartition, PartitionLog> logs;
     private final Map<TopicPartition, PartitionLog> futures;
 
-    /// @param logs the logs that there are; changed by a swap
+    /// @param logs the current logs, which a swap updates
     FutureLogs(
             LogEnvironment environment,
             LogLoading loading,
@@ -75,7 +75,7 @@ final class FutureLogs {
         }
     }
 
-    /// The copies that lie in a directory.
+    /// Returns the future logs in a directory.
     List<FutureLog> in(LogDirectory directory) {
         List<FutureLog> found = new ArrayList<>();
         for (PartitionLog future : futures.values()) {
@@ -89,13 +89,13 @@ final class FutureLogs {
         return found;
     }
 
-    /// The settings of a copy: what costs time is put off until it takes its place.
+    /// Returns the config of a future log, which defers expensive work until the swap.
     static LogConfig config(LogConfig original) {
         return original.with(new FlushConfig(Long.MAX_VALUE, original.flush().ms()))
                 .with(original.retention().withFileDeleteDelayMs(0));
     }
 
-    /// Makes an empty copy of a log.
+    /// Creates an empty future log.
     PartitionLog create(PartitionLog original, LogDirectory to, CleanerOffsets cleaned)
             throws IOException {
         TopicPartition partition = original.topicPartition();
@@ -116,27 +116,28 @@ final class FutureLogs {
         } finally {
             if (!made) {
                 original.upkeep().pauseCleaning(false);
-                // The next start must not take what there is of it for a copy.
+                // The next startup must not mistake the partial directory for a future log.
                 renames.deleteTree(path);
             }
         }
     }
 
-    /// Forgets a copy, whose directory has failed. Waits for no lock.
+    /// Removes a future log whose directory has failed. Takes no lock.
     ///
-    /// @return whether it was known, so that [#resumeCleaning] is due
+    /// @return whether the future log was registered, in which case the caller must call
+    ///   [#resumeCleaning]
     boolean forget(PartitionLog future) {
         return futures.remove(future.topicPartition(), future);
     }
 
-    /// Lets the cleaner work on a log again, unless it has a copy.
+    /// Resumes cleaning of a log, unless it has a future log.
     void resumeCleaning(TopicPartition partition) {
         pauseCleaning(partition, futures.containsKey(partition));
     }
 
-    /// Gives a copy up.
+    /// Abandons a future log.
     ///
-    /// @return its directory, renamed for `purpose`; null when there is none
+    /// @return its directory, renamed for `purpose`, or null if the partition has no future log
     @Nullable Path drop(TopicPartition partition, Purpose purpose) {
         PartitionLog dropped = futures.remove(partition);
         if (dropped == null) {
@@ -146,7 +147,7 @@ final class FutureLogs {
         return renames.setAside(dropped, purpose);
     }
 
-    /// Gives a copy up, whose files go soon.
+    /// Abandons a future log and schedules deletion of its files.
     void delete(TopicPartition partition, LogDirectory in, CleanerOffsets cleaned) {
         Path renamed = drop(partition, Purpose.DELETE);
         if (renamed != null) {
@@ -155,7 +156,7 @@ final class FutureLogs {
         }
     }
 
-    /// Makes a copy the log, where there is no other.
+    /// Promotes a future log to the current log of a partition that has none.
     PartitionLog promote(PartitionLog future, LogDirectory in, LogConfig config)
             throws IOException {
         future.upkeep().close();
@@ -163,9 +164,9 @@ final class FutureLogs {
         promoted.upkeep().takeOver(future);
         promoted.highWatermark(future.highWatermark());
         logs.put(future.topicPartition(), promoted);
-        // Not before: while it is known nobody makes an empty log in its place.
+        // Remove the future log last: while it is registered, no empty log is created in its place.
         futures.remove(future.topicPartition(), future);
-        log.info("{} is in {} now, where it was about to move", promoted, in.path());
+        log.info("Promoted future log to {} in {}, completing an interrupted replica move", promoted, in.path());
         return promoted;
     }
 
@@ -180,20 +181,21 @@ final class FutureLogs {
         return loading.reopen(in, name, future, config, Trust.CLEAN_STOP, summary);
     }
 
-    /// What is open under the names of these files may be those of a log that was here before.
+    /// Drops cached file handles under this directory, which may belong to an earlier log of the
+    /// same name.
     private void forgetHandles(Path directory) throws IOException {
         for (String name : environment.disk().list(directory)) {
             environment.handles().forget(directory.resolve(name));
         }
     }
 
-    /// Puts a copy in the place of the log, to which nothing is appended meanwhile.
+    /// Replaces a log with its future log. Appends are blocked meanwhile.
     ///
-    /// @param rest copies what is missing; the log changes no more
-    /// @param beforeRename writes what a start in between wants to find
-    /// @return the log from now on: the copy, or the old one, opened anew, when that failed
-    /// @throws LogFailureException when it failed, and the log is as it was or its directory has
-    ///   failed
+    /// @param rest copies the remaining records once the source log is frozen
+    /// @param beforeRename writes the state that a restart during the renames needs
+    /// @return the new current log: the future log, or the reopened source log if the rename failed
+    /// @throws LogFailureException if the swap failed; either the source log is unchanged or its
+    ///   directory has failed
     PartitionLog swap(
             PartitionLog original,
             LogDirectory from,
@@ -208,7 +210,7 @@ final class FutureLogs {
             rest.run();
             if (future.logStartOffset() > original.logStartOffset()) {
                 throw new LogFailureException(
-                        future.directory(), "lacks records at its beginning", null);
+                        future.directory(), "the future log starts after the log start offset of the source" + " log", null);
             }
             future.highWatermark(original.highWatermark());
             future.deleteRecordsBefore(original.logStartOffset());
@@ -218,8 +220,8 @@ final class FutureLogs {
             summary = future.upkeep().summary();
             ready = true;
         } catch (IOException e) {
-            to.met(future.directory() + " cannot be looked at", e);
-            throw new LogFailureException(future.directory(), "cannot be looked at", e);
+            to.met("failed to inspect " + future.directory(), e);
+            throw new LogFailureException(future.directory(), "failed to inspect the future log", e);
         } finally {
             if (!ready) {
                 original.upkeep().freeze(false);
@@ -238,7 +240,7 @@ final class FutureLogs {
         Path old = original.directory();
         Path aside = old.resolveSibling(renames.unique(partition, Purpose.DELETE));
         LogDirectory struck = from;
-        // Reads find no file from here on, and wait until there is another log.
+        // From here on, reads find no file and wait for the replacement log.
         original.upkeep().abandon();
         try {
             renames.rename(old, aside);
@@ -249,12 +251,8 @@ final class FutureLogs {
             return swapped;
         } catch (IOException e) {
             log.error(
-                    "{} stays in {}: its copy in {} cannot take its place: {}",
-                    partition,
-                    from.path(),
-                    to.path(),
-                    e.toString());
-            struck.met("a move to another log directory", e);
+                    "Failed to replace {} in {} with its future log in {}; rolling back the" + " move: {}", partition, from.path(), to.path(), e.toString());
+            struck.met("failed to move a replica to another log directory", e);
             return undo(original, from, aside, future, to);
         }
     }
@@ -280,7 +278,7 @@ final class FutureLogs {
                 renames.rename(name, future.directory());
             }
         } catch (IOException e) {
-            to.met("taking back a move", e);
+            to.met("failed to roll back a replica move", e);
         }
         Path old = original.directory();
         try {
@@ -290,25 +288,27 @@ final class FutureLogs {
             forgetHandles(old);
             PartitionLog reopened =
                     loading.reopen(from, old, original, original.config(), Trust.PAGE_CACHE, null);
-            // It does not know which of its records wait for a flush.
+            // Flush, because the reopened log does not know which of its records were waiting for a
+            // flush.
             reopened.upkeep().flush();
             put(reopened, original);
             giveUp(future);
             return reopened;
         } catch (IOException | LogFailureException e) {
-            // Whatever the reason: the log is closed, and its directory must not count as clean.
-            from.health().failed("taking back the move of " + partition + " failed: " + e);
-            throw new LogFailureException(old, "cannot be opened again", e);
+            // Fail the directory for any error: the log is closed, so the directory must not be
+            // marked clean.
+            from.health().failed("failed to roll back the replica move of " + partition + ": " + e);
+            throw new LogFailureException(old, "failed to reopen the log", e);
         }
     }
 
-    /// What is left of a copy that could not take its place.
+    /// Deletes the remains of a future log whose swap failed.
     private void giveUp(PartitionLog future) {
         try {
             Path dropped = renames.setAside(future, Purpose.DELETE);
             renames.deleteLater(0, dropped);
         } catch (LogFailureException e) {
-            log.warn("The next start finds it and moves the log again: {}", e.toString());
+            log.warn("Failed to delete a future log; the next startup will find it and retry the" + " move: {}", e.toString());
         }
     }
 }

@@ -16,17 +16,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes many logs of one directory durable by one flush of their file system, or by two, where
-/// leader epochs go with them: a file that replaces another is durable before it takes that one's
-/// name.
+/// Flushes many logs of one directory with a single flush of their file system. A second flush is
+/// needed if leader epochs are written, because a replacement file must be durable before it is
+/// renamed.
 ///
-/// Threads: the caller's, and those by which it takes a step for each log.
+/// Threads: the caller's, and those that run the per-log steps.
 final class GroupFlush {
-    /// From so many on, one call for the whole file system costs less than one for each.
+    /// The number of logs from which one flush of the file system is cheaper than one flush per
+    /// log.
     static final int LOGS_MIN = 16;
 
-    /// Where each log is flushed by itself, so many are at once: a device serves them all by one
-    /// flush of its cache.
+    /// The number of concurrent flushes when logs are flushed individually. A device serves them
+    /// all with one flush of its cache.
     static final int THREADS = 16;
 
     private final Disk disk;
@@ -34,10 +35,10 @@ final class GroupFlush {
     private final Walk walk;
     private final Map<PartitionLog, PendingFlush> begun = new ConcurrentHashMap<>();
 
-    /// How a step is taken for each of many logs.
+    /// Applies a step to each of many logs.
     @FunctionalInterface
     interface Walk {
-        /// Returns when it was taken for all.
+        /// Returns when the step has run for all logs.
         void forEach(Collection<PartitionLog> logs, Consumer<PartitionLog> step);
     }
 
@@ -45,17 +46,18 @@ final class GroupFlush {
         void take(PartitionLog log) throws IOException;
     }
 
-    /// @param fileSystem on which the logs are
+    /// @param fileSystem the file system that holds the logs
     GroupFlush(Disk disk, FileSystemFlush fileSystem, Walk walk) {
         this.disk = disk;
         this.fileSystem = fileSystem;
         this.walk = walk;
     }
 
-    /// Flushes all of them up to where they end now. Called once.
+    /// Flushes the logs up to their current end. May be called only once.
     ///
-    /// @return false when it is not certain that they are durable: each is to be flushed by itself
-    /// @throws IOException as false, when not all that goes with them could be written
+    /// @return false if durability is not guaranteed, in which case each log must be flushed
+    ///   individually
+    /// @throws IOException if some accompanying data could not be written; to be handled like false
     boolean flush(Collection<PartitionLog> logs) throws IOException {
         takeAll(logs, this::begin);
         if (!fileSystem.flush()) {
@@ -65,7 +67,8 @@ final class GroupFlush {
         if (!withEpochs.isEmpty()) {
             takeAll(withEpochs, each -> Objects.requireNonNull(begun.get(each)).commitEpochs());
             if (!fileSystem.flush()) {
-                // All that came since the last one are the files' new names.
+                // Only the renames have happened since the first flush, so syncing the directories
+                // is enough.
                 takeAll(withEpochs, each -> disk.syncDirectory(each.directory()));
             }
         }
@@ -102,7 +105,8 @@ final class GroupFlush {
 
     private void begin(PartitionLog each) throws IOException {
         if (each.upkeep().holdsUnflushedOfEarlier()) {
-            // Only its own files tell of a write-back that failed before this process began.
+            // A writeback failure from before this process started can only be detected on the
+            // log's own files.
             try {
                 each.upkeep().flush();
             } catch (LogFailureException e) {

@@ -5,18 +5,19 @@ import dev.odradek.base.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The file of a directory that is locked while a node uses it: neither a second node nor one of
-/// Apache Kafka's writes there meanwhile. Source: Kafka classes LogManager, KafkaRaftManager.
+/// The file that a node locks while it uses a directory, so that no other node or Apache Kafka
+/// broker writes there. Source: Kafka classes LogManager, KafkaRaftManager.
 public final class LockFile {
     private static final String NAME = ".lock";
 
     private LockFile() {}
 
-    /// Takes a directory for this process. A process asks once for each: what it then closes is
-    /// unlocked, whoever in it holds the lock.
+    /// Locks a directory for this process. Call it only once per directory: closing any descriptor
+    /// of the file releases the lock of the whole process.
     ///
-    /// @param setting that names the directory, such as `log.dirs`
-    /// @throws LogDirectoryException when another process has it, or nobody can lock there
+    /// @param setting the setting that names the directory, such as `log.dirs`
+    /// @throws LogDirectoryException if another process holds the lock, or the file cannot be
+    ///   locked
     public static DirectoryLock take(Disk disk, Path directory, String setting) {
         DirectoryLock lock;
         try {
@@ -24,17 +25,13 @@ public final class LockFile {
         } catch (IOException e) {
             throw new LogDirectoryException(
                     directory,
-                    "cannot be locked ("
-                            + e
-                            + "); mend its permissions or disk, or give this node another "
-                            + setting,
+                    "failed to acquire the lock (" + e + "); check the permissions and the disk, or change " + setting,
                     e);
         }
         if (lock == null) {
             throw new LogDirectoryException(
                     directory,
-                    "is locked by another process; stop the other broker, or give this one another "
-                            + setting,
+                    "is locked by another process; stop the other broker, or change " + setting,
                     null);
         }
         return lock;

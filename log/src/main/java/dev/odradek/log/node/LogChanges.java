@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates, deletes and renames logs for the metadata thread, which must not wait for a disk. Each
-/// directory has a [TimedWorker] for this. A change that is late stays pending, and the caller
-/// comes back for its result.
+/// Creates, deletes and renames logs for the metadata thread, which must not block on a disk. Each
+/// directory has a [TimedWorker] for this. A change that times out stays pending, and the caller
+/// polls for its result.
 ///
 /// A log is not created while an earlier change of its partition is pending, because a crash must
 /// not leave two directories of the same name.
@@ -34,17 +34,18 @@ public final class LogChanges {
     private static final Logger log = LoggerFactory.getLogger(LogChanges.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// For how long a directory that has responded is trusted with new logs.
+    /// How long a directory counts as responsive after a probe.
     private static final long RESPONSIVE_MS = 100;
 
     private final LogEnvironment environment;
     private final LogDirectories logs;
     private final DirectoryPlacement placement;
     private final Map<LogDirectory, TimedWorker> workers = new LinkedHashMap<>();
-    // For partitions that move: their changes touch two directories, and must block neither.
+    // The worker for partitions with a replica move. Their changes touch two directories and must
+    // block neither.
     private final TimedWorker ofMoves;
     private final Map<LogDirectory, Long> respondedMs = new LinkedHashMap<>();
-    // The last change of each partition that has not ended.
+    // The last unfinished change of each partition.
     private final Map<TopicPartition, Change> pending = new ConcurrentHashMap<>();
     private final Map<LogDirectory, Integer> pendingCreations = new ConcurrentHashMap<>();
 
@@ -65,21 +66,21 @@ public final class LogChanges {
         this.ofMoves = new TimedWorker(tasks.pool("log-change", 1), () -> false);
     }
 
-    /// Whether a change of the partition's log has not ended.
+    /// Whether a change to the partition's log is unfinished.
     public boolean isPending(TopicPartition partition) {
         return pending.containsKey(partition);
     }
 
-    /// Whether such a change waits for a stalled directory.
+    /// Whether the partition's pending change is waiting for a stalled directory.
     public boolean isStalled(TopicPartition partition) {
         Change change = pending.get(partition);
         return change != null && change.worker.isStalled();
     }
 
-    /// As [LogDirectories#create(TopicPartition, Uuid, LogConfig, Uuid)], for a partition without a
-    /// log or a pending change. A log without an assigned directory avoids those that are blocked.
+    /// Like [LogDirectories#create(TopicPartition, Uuid, LogConfig, Uuid)], for a partition without
+    /// a log or a pending change. A log without an assigned directory avoids blocked directories.
     ///
-    /// @return null if the log is not there yet; the caller tries again later
+    /// @return null if the log does not exist yet; the caller retries later
     public @Nullable PartitionLog create(
             TopicPartition partition, Uuid topicId, LogConfig config, @Nullable Uuid directoryId) {
         if (logs.future(partition) != null) {
@@ -105,13 +106,14 @@ public final class LogChanges {
         return creation.await() ? logs.get(partition) : null;
     }
 
-    /// The number of logs that were placed in a directory and do not exist yet; any thread.
+    /// Returns the number of logs that were placed in a directory but do not exist yet. May be
+    /// called from any thread.
     int pendingCreations(LogDirectory directory) {
         return pendingCreations.getOrDefault(directory, 0);
     }
 
-    /// Touches the directory, which finds a stall that no other call has met yet. A creation that
-    /// met it could not go elsewhere any more.
+    /// Probes the directory, to detect a stall that no other call has hit yet. A creation that ran
+    /// into the stall could no longer be placed elsewhere.
     private boolean responds(LogDirectory directory) {
         TimedWorker worker = worker(directory);
         if (worker.isBlocked()) {
@@ -130,30 +132,32 @@ public final class LogChanges {
         try {
             environment.disk().lastModifiedMs(directory.path(), environment.clock().wallMs());
         } catch (IOException e) {
-            // Only the owner of a directory may set its time. An error is a response too.
+            // Only the owner of a directory may set its modification time. An error also shows that
+            // the disk responds.
             log.debug("Failed to touch {}: {}", directory.path(), e.toString());
         }
     }
 
-    /// Runs another change of a partition's existing log.
+    /// Runs any other change to a partition's existing log.
     ///
-    /// @return whether it has ended
-    /// @throws LogFailureException if it has ended with that
+    /// @return whether the change has finished
+    /// @throws LogFailureException if the change failed
     public boolean run(TopicPartition partition, Runnable change) {
         return new Change(worker(partition), partition, change).await();
     }
 
-    /// Deletes logs as [LogDirectories#delete] does, and logs the failures.
+    /// Deletes logs as [LogDirectories#delete] does, and logs any failures.
     public void delete(Collection<TopicPartition> partitions) {
         runAll(partitions, "delete", logs::delete);
     }
 
-    /// Sets logs aside as [LogDirectories#setAside] does, and logs the failures.
+    /// Marks logs as stray as [LogDirectories#setAside] does, and logs any failures.
     public void setAside(Collection<TopicPartition> partitions) {
-        runAll(partitions, "set aside", logs::setAside);
+        runAll(partitions, "rename", logs::setAside);
     }
 
-    /// Waits once for each directory, however many logs there are: each change costs a flush.
+    /// Runs the changes in one batch per directory and waits once per batch, because each change
+    /// costs a flush.
     private void runAll(
             Collection<TopicPartition> partitions, String verb, Consumer<TopicPartition> action) {
         Map<TimedWorker, List<Change>> batches = new LinkedHashMap<>();
@@ -184,7 +188,8 @@ public final class LogChanges {
         batches.forEach((worker, batch) -> worker.run(() -> batch.forEach(Change::run)));
     }
 
-    /// The worker of the partition's pending change, which keeps the order, or else of its log.
+    /// Returns the worker of the partition's pending change, which preserves the order, or else the
+    /// worker of its log's directory.
     private TimedWorker worker(TopicPartition partition) {
         Change earlier = pending.get(partition);
         if (earlier != null) {
@@ -221,7 +226,7 @@ public final class LogChanges {
             try {
                 action.run();
             } catch (LogFailureException e) {
-                // If it comes too late for the caller, the caller's next attempt meets it again.
+                // If the caller has already timed out, its next attempt hits the same failure.
                 failure = e;
             } finally {
                 pending.remove(partition, this);

@@ -13,20 +13,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Writes how far the logs are into the checkpoint files of the directories that they lie in, for
-/// the next start.
+/// Writes the offsets of the logs to the checkpoint files of their directories, for the next
+/// startup.
 ///
-/// Any call throws [LogFailureException] if a directory could not be written. Directories that have
-/// failed are skipped. The calls without a directory visit all of them and are for the start: a
-/// running node must not let one directory wait for another.
+/// Every method throws [LogFailureException] if a directory cannot be written. Failed directories
+/// are skipped. The methods without a directory parameter visit all directories and are meant for
+/// startup only: on a running node one directory must not wait for another.
 ///
 /// Threads: any.
 final class LogCheckpoints {
     private final DirectoryPlacement placement;
     private final Function<LogDirectory, Collection<PartitionLog>> logs;
 
-    /// @param placement knows the directories that are online
-    /// @param logs those in a directory, and the copies on their way into it
+    /// @param placement supplies the online directories
+    /// @param logs returns the logs and future logs in a directory
     LogCheckpoints(
             DirectoryPlacement placement, Function<LogDirectory, Collection<PartitionLog>> logs) {
         this.placement = placement;
@@ -45,8 +45,8 @@ final class LogCheckpoints {
         inAll(this::writeHighWatermarks);
     }
 
-    /// Writes how far each log is on the device. What lies before a log's start counts as if it
-    /// were, so where the logs start is written first.
+    /// Writes the recovery points. Offsets below the log start offset count as flushed, so the log
+    /// start offsets are written first.
     void writeRecoveryPoints(LogDirectory directory) {
         writeLogStarts(directory);
         write(
@@ -56,7 +56,7 @@ final class LogCheckpoints {
                 _ -> true);
     }
 
-    /// Writes where logs start that start within a segment.
+    /// Writes the log start offsets that are above the base offset of the first segment.
     void writeLogStarts(LogDirectory directory) {
         write(
                 directory,
@@ -69,8 +69,8 @@ final class LogCheckpoints {
         write(directory, OffsetCheckpoint.HIGH_WATERMARK, PartitionLog::highWatermark, _ -> true);
     }
 
-    /// A log is about to be made: what was true of an earlier one of this name must not be taken
-    /// for true of it.
+    /// Removes the checkpoint entries of an earlier log of the same name, before a new log is
+    /// created.
     void forgetEarlier(LogDirectory directory, TopicPartition partition) {
         if (directory.remembers(partition)) {
             writeRecoveryPoints(directory);
@@ -78,7 +78,8 @@ final class LogCheckpoints {
         }
     }
 
-    /// A failure is thrown after the other directories were written.
+    /// Applies `write` to all online directories. A failure is thrown after the other directories
+    /// have been written.
     private void inAll(Consumer<LogDirectory> write) {
         LogFailureException failed = null;
         for (LogDirectory directory : placement.online()) {
@@ -104,7 +105,7 @@ final class LogCheckpoints {
         try {
             directory.write(kind, () -> offsets(directory, offset, included));
         } catch (IOException e) {
-            String what = "writing " + kind.fileName() + " failed";
+            String what = "failed to write " + kind.fileName();
             directory.met(what, e);
             throw new LogFailureException(directory.path(), what, e);
         }

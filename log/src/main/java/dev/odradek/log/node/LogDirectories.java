@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All logs of the node, and the directories that they lie in. The directory `__cluster_metadata-0`
-/// is not looked at: it is the quorum's.
+/// Manages all logs of the node and their log directories. Ignores `__cluster_metadata-0`, which
+/// belongs to the metadata quorum.
 ///
-/// Thread-safe. Creating and deleting a log take its lock in [PartitionLocks], before any lock of
-/// the log. This object's monitor guards the list of offline directories, never during I/O.
+/// Thread-safe. Creating or deleting a log takes its lock in [PartitionLocks], before any lock of
+/// the log. This object's monitor guards the list of offline directories and is never held during
+/// I/O.
 public final class LogDirectories {
     private static final Logger log = LoggerFactory.getLogger(LogDirectories.class);
 
@@ -68,7 +69,7 @@ public final class LogDirectories {
     private final PartitionLocks locks = new PartitionLocks();
     private final LogChanges changes;
     private final Map<LogDirectory, DirectorySpace> spaces = new LinkedHashMap<>();
-    // Those that went offline, in order.
+    // The offline directories, in the order in which they went offline.
     private final List<OfflineDirectory> offline = new ArrayList<>();
     private volatile @Nullable DirectoryListener listener;
     private volatile boolean closed;
@@ -135,13 +136,14 @@ public final class LogDirectories {
                 () -> checkpoints.writeRecoveryPoints(directory));
     }
 
-    /// For how long the oldest record that nothing else asked to flush has lain unflushed, at most;
-    /// in ms.
+    /// Returns an upper bound, in ms, on the age of the oldest record that is waiting for a
+    /// background flush.
     public long unflushedMs() {
         return writeBacks.values().stream().mapToLong(WriteBack::unflushedMs).max().orElse(0);
     }
 
-    /// The current flush window of one of the [#paths]; 0 if it has no background flushes.
+    /// Returns the current flush window of one of the [#paths], or 0 if it has no background
+    /// flushes.
     public long flushWindowMs(Path directory) {
         return isOffline(directory) ? 0 : writeBack(directory).windowMs();
     }
@@ -150,13 +152,13 @@ public final class LogDirectories {
         return Objects.requireNonNull(writeBacks.get(directory));
     }
 
-    /// Takes the directories for this process and opens every log in them. Returns when all are
-    /// ready; nothing is deleted before [#keepHouse].
+    /// Locks the directories and loads every log in them. Returns when all logs are ready. Nothing
+    /// is deleted before [#keepHouse].
     ///
-    /// @param random for jitter and unique names; may be used by several threads
-    /// @param topicConfigs the settings of a topic, by name
-    /// @throws LogDirectoryException when no directory can be used, or one is not this node's; none
-    ///   is held then
+    /// @param random the source of jitter and unique names; may be used by several threads
+    /// @param topicConfigs returns the config of a topic by name
+    /// @throws LogDirectoryException if no directory is usable, or one belongs to another node; no
+    ///   directory stays locked
     public static LogDirectories open(
             Clock clock,
             Tasks tasks,
@@ -179,13 +181,13 @@ public final class LogDirectories {
         return directories;
     }
 
-    /// As [#open], but the logs are read-only until [#markInUse]. Until then the clean-shutdown
+    /// Like [#open], but the logs are read-only until [#markInUse]. Until then the clean-shutdown
     /// markers stay in place, however the process exits.
     ///
-    /// @param known directories that are known to be unusable, with the reason; they are offline,
-    ///   as others are that turn out so
-    /// @param locked directories that this process has locked already, and unlocks itself
-    /// @param flushes how long the device takes to have what was written
+    /// @param known the directories already known to be unusable, with the reason; they start
+    ///   offline, like those that fail to open
+    /// @param locked the directories that the caller has already locked and will unlock
+    /// @param flushes records flush latency
     public static LogDirectories load(
             Clock clock,
             Tasks tasks,
@@ -210,8 +212,8 @@ public final class LogDirectories {
             var directories =
                     new LogDirectories(
                             environment, tasks, timers, settings, held, unusable, loading);
-            // What was cut off must not count as flushed, or as replicated, once it is written
-            // anew.
+            // Truncated offsets must not count as flushed or replicated when they are written
+            // again.
             directories.checkpoints.writeRecoveryPoints();
             directories.checkpoints.writeHighWatermarks();
             opened = true;
@@ -225,10 +227,10 @@ public final class LogDirectories {
         }
     }
 
-    /// Takes the directories that can be used.
+    /// Opens and locks the usable directories.
     ///
-    /// @param held takes them
-    /// @return the others, with the reason
+    /// @param held receives the opened directories
+    /// @return the unusable directories, with the reason
     private static Map<Path, String> take(
             Clock clock,
             Tasks tasks,
@@ -268,7 +270,7 @@ public final class LogDirectories {
         }
         unusable.values()
                 .forEach(
-                        reason -> log.error("Log directory offline, the others serve: {}", reason));
+                        reason -> log.error("Log directory is offline, continuing with the other" + " directories: {}", reason));
         return unusable;
     }
 
@@ -282,7 +284,8 @@ public final class LogDirectories {
         }
     }
 
-    /// From now on `told` hears of directories that fail, and at once of those that have.
+    /// Sets the listener for directory failures, and notifies it immediately of the directories
+    /// that are already offline.
     public void listen(DirectoryListener told) {
         List<OfflineDirectory> before;
         synchronized (this) {
@@ -297,11 +300,11 @@ public final class LogDirectories {
         if (told != null) {
             told.onFailure(directory.path(), reason, placement.online().isEmpty());
         }
-        // Not on a worker: all of the directory's may be blocked.
+        // Do not use a worker, because all of the directory's workers may be blocked.
         timers.queue().schedule(0, () -> goOffline(directory, reason));
     }
 
-    /// Takes the directory's logs out of service. Waits for no disk and no lock of a log.
+    /// Takes the directory's logs out of service. Does not block on a disk or on a log's lock.
     private void goOffline(LogDirectory directory, String reason) {
         List<PartitionLog> lost;
         var copied = new ArrayList<TopicPartition>();
@@ -339,7 +342,7 @@ public final class LogDirectories {
         }
     }
 
-    /// The directories that have been stalled for at least `ms`, and are not offline yet.
+    /// Returns the directories that have been stalled for at least `ms` and are not offline yet.
     public Set<Path> stalledFor(long ms) {
         var stalled = new HashSet<Path>();
         for (LogDirectory directory : directories) {
@@ -353,7 +356,8 @@ public final class LogDirectories {
         return stalled;
     }
 
-    /// Fails a directory if it is still stalled, and if another one responds. Does not block.
+    /// Fails a directory if it is still stalled and another directory is responsive. Does not
+    /// block.
     public void failIfStalled(Path path) {
         boolean hasOther = placement.online().stream().anyMatch(each -> !each.health().isStalled());
         for (LogDirectory directory : directories) {
@@ -364,8 +368,8 @@ public final class LogDirectories {
         }
     }
 
-    /// The log directories in which something was not written for want of space, until there is
-    /// clearly more of it.
+    /// Returns the log directories in which a write failed on a full disk, and which have not
+    /// regained significant free space since.
     public Set<Path> lackingSpace() {
         var lacking = new HashSet<Path>();
         for (LogDirectory directory : directories) {
@@ -377,7 +381,7 @@ public final class LogDirectories {
         return lacking;
     }
 
-    /// All directories of the settings, those that cannot be used among them.
+    /// Returns all configured directories, including unusable ones.
     public List<Path> paths() {
         return settings.directories().stream().map(Path::toAbsolutePath).toList();
     }
@@ -386,17 +390,17 @@ public final class LogDirectories {
         return placement.online(directory) == null;
     }
 
-    /// Whether no new log is placed there.
+    /// Whether the directory is excluded from the placement of new logs.
     public boolean isCordoned(Path directory) {
         return placement.isCordoned(directory);
     }
 
-    /// How many directories are offline.
+    /// Returns the number of offline directories.
     public int offlineCount() {
         return placement.offlineCount();
     }
 
-    /// From now on no new log is placed in these directories, unless it is assigned there
+    /// Sets the cordoned directories, in which no new log is placed unless it is assigned there
     /// (KIP-1066).
     public void cordon(Collection<Path> paths) {
         var absolute = new HashSet<Path>();
@@ -404,14 +408,14 @@ public final class LogDirectories {
         placement.cordon(absolute);
     }
 
-    /// The ids of the directories that are cordoned.
+    /// Returns the IDs of the cordoned directories.
     public List<Uuid> cordonedIds() {
         return ids(directories.stream().filter(each -> placement.isCordoned(each.path())).toList());
     }
 
-    /// Begins with retention, regular flushes and checkpoints, and with deleting what waits for it.
-    /// Called once, when every log has the settings of its topic: by the broker's defaults records
-    /// could be deleted that a topic wants to keep.
+    /// Starts retention, periodic flushes and checkpoints, and pending deletions. Call this once,
+    /// after every log has its topic config: the broker defaults could delete records that a topic
+    /// must keep.
     public void keepHouse() {
         for (LogDirectory directory : directories) {
             writeBack(directory.path()).start();
@@ -432,8 +436,8 @@ public final class LogDirectories {
         return compacted;
     }
 
-    /// Cleans the logs that compact. Started once their settings are those of their topics: what a
-    /// cleaner takes away by wrong ones is gone.
+    /// Returns the log cleaner. Start it only after the logs have their topic configs, because
+    /// records removed under the wrong config are lost.
     public LogCleaner cleaner() {
         return cleaner;
     }
@@ -442,32 +446,32 @@ public final class LogDirectories {
         return logs.get(partition);
     }
 
-    /// Every log, in no order; a view that follows creations and deletions.
+    /// Returns a live, unordered view of all logs.
     public Collection<PartitionLog> all() {
         return java.util.Collections.unmodifiableCollection(logs.values());
     }
 
-    /// The copies on their way into another directory; a view as [#all()].
+    /// Returns a live, unordered view of the future logs.
     public Collection<PartitionLog> futures() {
         return java.util.Collections.unmodifiableCollection(futures.all());
     }
 
-    /// The copy of that partition; null when none is made.
+    /// Returns the future log of the partition, or null if it has none.
     public @Nullable PartitionLog future(TopicPartition partition) {
         return futures.get(partition);
     }
 
-    /// What the next start reads of how far the logs are.
+    /// Returns the writer of the offset checkpoint files.
     LogCheckpoints checkpoints() {
         return checkpoints;
     }
 
-    /// Moves logs from one directory to another.
+    /// Returns the manager of replica moves between directories.
     public LogMoves moves() {
         return moves;
     }
 
-    /// Creates and deletes logs without waiting long for a disk.
+    /// Returns the component that creates and deletes logs without blocking for long on a disk.
     public LogChanges changes() {
         return changes;
     }
@@ -476,19 +480,19 @@ public final class LogDirectories {
         return locks.lock(partition);
     }
 
-    /// Makes an empty log in the directory that holds the fewest and is not cordoned.
+    /// Creates an empty log in the uncordoned directory with the fewest logs.
     ///
-    /// @return the log; the one that is there, if there is one of this topic id
-    /// @throws LogFailureException when the disk fails, or when there is one of another topic id
+    /// @return the new log, or the existing log if it has this topic ID
+    /// @throws LogFailureException if the disk fails, or a log with a different topic ID exists
     public PartitionLog create(TopicPartition partition, Uuid topicId, LogConfig config) {
         return create(partition, topicId, config, null);
     }
 
-    /// As [#create(TopicPartition, Uuid, LogConfig)].
+    /// Like [#create(TopicPartition, Uuid, LogConfig)], with an assigned directory.
     ///
-    /// @param directoryId of the directory where the cluster has the replica; null for a new one
-    ///   that has no place yet
-    /// @throws LogFailureException also when the replica may lie in a directory that is offline
+    /// @param directoryId the replica's directory in the cluster metadata, or null for a new
+    ///   replica that has no directory yet
+    /// @throws LogFailureException also if the replica may be in an offline directory
     public PartitionLog create(
             TopicPartition partition, Uuid topicId, LogConfig config, @Nullable Uuid directoryId) {
         try (var _ = lock(partition)) {
@@ -497,7 +501,7 @@ public final class LogDirectories {
                 if (!existing.assignTopicId(topicId)) {
                     throw new LogFailureException(
                             existing.directory(),
-                            "is of topic id " + existing.topicId() + ", not " + topicId,
+                            "the log has topic ID " + existing.topicId() + ", expected " + topicId,
                             null);
                 }
                 return existing;
@@ -517,7 +521,7 @@ public final class LogDirectories {
         }
     }
 
-    /// Creates the log of a partition that has neither a log nor a copy.
+    /// Creates the log of a partition that has neither a log nor a future log.
     PartitionLog createIn(
             LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config) {
         Path path = directory.path().resolve(PartitionDirectoryName.name(partition));
@@ -525,7 +529,8 @@ public final class LogDirectories {
             checkpoints.forgetEarlier(directory, partition);
             PartitionLog created = loading.create(directory, path, partition, topicId, config);
             synchronized (this) {
-                // Under the monitor, so that a directory that goes offline does not miss the log.
+                // Register under the monitor, so that a directory that goes offline does not miss
+                // the log.
                 if (directory.health().failure() == null) {
                     logs.put(partition, created);
                     return created;
@@ -533,21 +538,22 @@ public final class LogDirectories {
             }
             created.upkeep().abandon();
             if (created.logEndOffset() == 0) {
-                // The replica may be created elsewhere now, and a start must not find it twice.
+                // The replica may now be created elsewhere, and the next startup must not find it
+                // twice.
                 renames.deleteTree(path);
             }
-            throw new LogFailureException(path, "is in a log directory that has failed", null);
+            throw new LogFailureException(path, "the log directory has failed", null);
         } catch (IOException e) {
-            directory.met(path + " cannot be made", e);
-            throw new LogFailureException(path, "cannot be made", e);
+            directory.met("failed to create " + path, e);
+            throw new LogFailureException(path, "failed to create the log", e);
         }
     }
 
-    // --- deleting --------------------------------------------------------------------------------
+    // --- Deleting --------------------------------------------------------------------------------
 
-    /// Drops a log: it is gone at once, its files after `file.delete.delay.ms`.
+    /// Removes a log immediately, and deletes its files after `file.delete.delay.ms`.
     ///
-    /// @return false when there is none
+    /// @return false if the partition has no log
     public boolean delete(TopicPartition partition) {
         try (var _ = lock(partition)) {
             placement.forget(partition);
@@ -563,10 +569,10 @@ public final class LogDirectories {
         }
     }
 
-    /// Sets a log aside that belongs to no topic of this cluster: it is gone at once, its files
-    /// stay under another name.
+    /// Removes a log that belongs to no topic of this cluster, and keeps its files under a `-stray`
+    /// name.
     ///
-    /// @return false when there is none
+    /// @return false if the partition has no log
     public boolean setAside(TopicPartition partition) {
         try (var _ = lock(partition)) {
             PartitionLog stray = logs.remove(partition);
@@ -576,17 +582,17 @@ public final class LogDirectories {
             moves.giveUp(partition, true);
             Path renamed = renames.setAside(stray, Purpose.STRAY);
             cleanerOffsets.removed(partition);
-            log.warn("{} belongs to no topic of this cluster; set aside as {}", partition, renamed);
+            log.warn("Found stray log {}, which belongs to no topic of this cluster; renamed it" + " to {}", partition, renamed);
             return true;
         }
     }
 
-    /// What DescribeLogDirs shows.
+    /// Describes all log directories, for DescribeLogDirs.
     public List<LogDirectoryView> describe() {
         return views(logs.values());
     }
 
-    /// The same with the logs of some partitions alone, without a look at all others.
+    /// Like [#describe()], but includes only the given partitions and does not scan the other logs.
     public List<LogDirectoryView> describe(Set<TopicPartition> partitions) {
         return views(partitions.stream().map(logs::get).filter(Objects::nonNull).toList());
     }
@@ -625,15 +631,15 @@ public final class LogDirectories {
         return logs.values().stream().filter(directory::holds).toList();
     }
 
-    /// The logs in a directory and the copies on their way into it.
+    /// Returns the logs and future logs in a directory.
     private List<PartitionLog> allIn(LogDirectory directory) {
         return Stream.concat(logs.values().stream(), futures.all().stream())
                 .filter(directory::holds)
                 .toList();
     }
 
-    /// The ids of the directories that are online, for the broker's registration; those that have
-    /// none are left out.
+    /// Returns the IDs of the online directories, for the broker's registration. Directories
+    /// without an ID are omitted.
     public List<Uuid> directoryIds() {
         return ids(placement.online());
     }
@@ -649,25 +655,25 @@ public final class LogDirectories {
         return ids;
     }
 
-    /// The id of the directory that a log lies in.
+    /// Returns the ID of the directory that contains a log.
     ///
-    /// @return null when it has none
+    /// @return null if the directory has no ID
     public @Nullable Uuid directoryIdOf(PartitionLog of) {
         LogDirectory directory = placement.holding(of);
         return directory == null ? null : directory.id();
     }
 
-    /// The broker is registered: should its process die, and the kernel not, the next one can tell
-    /// the controller that it has lost nothing. Returns before that is written.
+    /// Records the broker epoch asynchronously. After a crash of only this process, the next one
+    /// can then report to the controller that it has lost no data.
     public void registered(long brokerEpoch) {
         for (LogDirectory directory : placement.online()) {
             directory.workers().run(() -> directory.noteEpoch(brokerEpoch));
         }
     }
 
-    /// The broker epoch of the last process, for the broker's registration.
+    /// Returns the broker epoch of the previous process, for the broker's registration.
     ///
-    /// @return -1 unless every directory has all that was written to it, in the same epoch
+    /// @return -1 unless all directories have the same epoch and have lost no data
     public long previousBrokerEpoch() {
         OptionalLong first = directories.getFirst().brokerEpochAtStop();
         boolean all =
@@ -679,12 +685,12 @@ public final class LogDirectories {
         return all ? first.orElse(-1) : -1;
     }
 
-    /// Stops cleanly: everything is flushed, and the mark of a clean stop is the last thing
-    /// written, in each directory whose logs all closed well. A directory that was never in use
-    /// keeps the marker that it has.
+    /// Shuts down cleanly: flushes everything, then writes the clean-shutdown marker in each
+    /// directory whose logs all closed cleanly. A directory that was never in use keeps its
+    /// existing marker.
     ///
-    /// @param brokerEpoch for the marker; -1 if the broker never registered, which keeps each
-    ///   directory's previous epoch
+    /// @param brokerEpoch the epoch for the marker, or -1 if the broker never registered, which
+    ///   keeps each directory's previous epoch
     public void close(long brokerEpoch) {
         end(directory -> closeCleanly(directory, brokerEpoch));
     }
@@ -711,11 +717,11 @@ public final class LogDirectories {
                 directory.markClean(brokerEpoch, stop.summaries());
             }
         } catch (IOException | LogFailureException e) {
-            log.error("The stop was not clean: {}", e.toString());
+            log.error("Failed to shut down log directory {} cleanly; the next startup will" + " recover it: {}", directory.path(), e.toString());
         }
     }
 
-    /// Lets go of everything without writing anything: the next start recovers.
+    /// Releases everything without writing, so that the next startup runs recovery.
     public void abandon() {
         end(this::abandonLogs);
     }
@@ -724,13 +730,13 @@ public final class LogDirectories {
         allIn(directory).forEach(each -> each.upkeep().abandon());
     }
 
-    /// Whether it has ended, or is about to.
+    /// Whether shutdown has started.
     boolean isClosed() {
         return closed;
     }
 
-    /// Ends the background work, then closes and releases each directory. One that stays stalled is
-    /// left as it is, and the next start recovers it. Does nothing the second time.
+    /// Stops the background work, then closes and unlocks each directory. A directory that stays
+    /// stalled is skipped, and the next startup recovers it. Later calls do nothing.
     private void end(Consumer<LogDirectory> closeLogs) {
         synchronized (this) {
             if (closed) {
@@ -742,12 +748,12 @@ public final class LogDirectories {
                 directories.stream().map(each -> each.health().activity()).toList();
         try (var steps = new ShutdownSteps(tasks)) {
             steps.run("the log cleaner", all, cleaner::close);
-            steps.run("the log moves", all, moves::close);
-            steps.run("the changes of moving logs", all, changes.ofMoves()::close);
+            steps.run("the replica moves", all, moves::close);
+            steps.run("the changes to logs that are being moved", all, changes.ofMoves()::close);
             steps.run("the log timer", all, timers::close);
             for (LogDirectory directory : stalledLast()) {
                 steps.run(
-                        "the logs in " + directory.path() + ", which the next start recovers",
+                        "the logs in " + directory.path() + ", which the next startup will recover",
                         List.of(directory.health().activity()),
                         () -> end(directory, closeLogs));
             }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One of the node's log directories, held by this process.
+/// One log directory of the node, locked by this process.
 final class LogDirectory {
     private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
     private static final List<OffsetCheckpoint> OF_THE_END =
@@ -55,7 +55,7 @@ final class LogDirectory {
     private Map<TopicPartition, LogSummary> summaries;
     // Whether the clean-shutdown marker of the previous process is still in place.
     private volatile boolean markedClean;
-    // What the checkpoint files hold, so that what did not change is not written again.
+    // The content of the checkpoint files, so that unchanged files are not rewritten.
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> written =
             new EnumMap<>(OffsetCheckpoint.class);
 
@@ -88,8 +88,8 @@ final class LogDirectory {
     /// Locks the directory for this process and checks that it belongs to this node. A
     /// clean-shutdown marker stays until [#markInUse].
     ///
-    /// @param locked whether this process has locked it already, and unlocks it itself
-    /// @throws LogDirectoryException when it cannot be used
+    /// @param locked whether the caller has already locked the directory and will unlock it
+    /// @throws LogDirectoryException if the directory is unusable
     static LogDirectory open(
             Clock clock,
             Disk disk,
@@ -128,9 +128,7 @@ final class LogDirectory {
             release(lock, path);
             throw new LogDirectoryException(
                     path,
-                    "cannot be read and written ("
-                            + e
-                            + "); mend its permissions or disk, or take it out of log.dirs",
+                    "is not readable and writable (" + e + "); check the permissions and the disk, or remove it from" + " log.dirs",
                     e);
         } catch (LogDirectoryException e) {
             release(lock, path);
@@ -138,8 +136,8 @@ final class LogDirectory {
         }
     }
 
-    /// Makes the directory and its missing parents, durably: what is written into it later must not
-    /// be lost with its name.
+    /// Durably creates the directory and its missing parents, so that data written there later
+    /// cannot be lost with a directory entry.
     private static void make(Disk disk, Path path) throws IOException {
         if (disk.isDirectory(path)) {
             return;
@@ -185,21 +183,13 @@ final class LogDirectory {
         if (clusterId != null && !clusterId.equals(properties.clusterId())) {
             throw new LogDirectoryException(
                     file,
-                    "belongs to cluster "
-                            + properties.clusterId()
-                            + ", this node is of cluster "
-                            + clusterId
-                            + "; take the directory out of log.dirs or empty it",
+                    "belongs to cluster " + properties.clusterId() + ", but this node belongs to cluster " + clusterId + "; remove the directory from log.dirs or empty it",
                     null);
         }
         if (settings.nodeId() >= 0 && properties.nodeId() != settings.nodeId()) {
             throw new LogDirectoryException(
                     file,
-                    "belongs to node "
-                            + properties.nodeId()
-                            + ", node.id is "
-                            + settings.nodeId()
-                            + "; correct node.id or log.dirs",
+                    "belongs to node " + properties.nodeId() + ", but node.id is " + settings.nodeId() + "; correct node.id or log.dirs",
                     null);
         }
         return properties.directoryId();
@@ -217,41 +207,42 @@ final class LogDirectory {
         return workers;
     }
 
-    /// Flushes all that lies in the directory, and whatever else its file system holds.
+    /// Returns the flusher for the whole file system that holds the directory.
     FileSystemFlush fileSystem() {
         return fileSystem;
     }
 
-    /// What a failure outside any log means for the directory.
+    /// Handles an I/O error outside any log. Fails the directory unless the error is transient.
     void met(String what, IOException failure) {
-        // Something of that name in the way is nothing that is broken.
+        // A name conflict does not indicate a broken disk.
         boolean inTheWay = failure instanceof FileAlreadyExistsException;
         if (!inTheWay && !DiskTrouble.of(failure).passes()) {
             health.failed(what + ": " + failure);
         }
     }
 
-    /// Whether `log` lies in it.
+    /// Whether `log` is in this directory.
     boolean holds(PartitionLog log) {
         return log.isIn(health);
     }
 
-    /// Null when the directory has none.
+    /// Returns the directory ID, or null if the directory has none.
     @Nullable Uuid id() {
         return id;
     }
 
-    /// What may be taken for true unread.
+    /// Returns how much of the data can be trusted without validation.
     Trust trust() {
         return trust;
     }
 
-    /// Whether memory may have what the device has refused.
+    /// Whether the page cache may hold data whose writeback failed.
     boolean mayHideRefused() {
         return mayHideRefused;
     }
 
-    /// All logs were opened: if this process dies, and the kernel does not, what it wrote is there.
+    /// Records that all logs are loaded. From now on, written data survives a crash of only this
+    /// process.
     void markLoaded() {
         summaries = Map.of();
         if (!markedClean) {
@@ -264,7 +255,8 @@ final class LogDirectory {
         return markedClean;
     }
 
-    /// Prepares the loaded directory for writing. It fails if its marker cannot be deleted.
+    /// Prepares the loaded directory for writing. The directory fails if its marker cannot be
+    /// deleted.
     synchronized void markInUse() {
         if (!markedClean) {
             return;
@@ -273,7 +265,7 @@ final class LogDirectory {
             deleteCleanMarker();
             health.markPageCache(false);
         } catch (IOException e) {
-            health.failed("deleting " + CleanShutdownMarker.FILE_NAME + ": " + e);
+            health.failed("failed to delete " + CleanShutdownMarker.FILE_NAME + ": " + e);
         }
     }
 
@@ -287,7 +279,7 @@ final class LogDirectory {
         }
     }
 
-    /// The epoch that the last process was registered under; empty when what it wrote may be lost.
+    /// Returns the broker epoch of the previous process, or empty if its writes may have been lost.
     OptionalLong brokerEpochAtStop() {
         return brokerEpochAtStop;
     }
@@ -300,17 +292,18 @@ final class LogDirectory {
             }
             return offsets;
         } catch (CorruptCheckpointException e) {
-            log.warn("Going on without it: {}", e.getMessage());
+            log.warn("Ignoring corrupt checkpoint file: {}", e.getMessage());
             return Map.of();
         }
     }
 
-    /// Whether a checkpoint file has an entry of the partition.
+    /// Whether any checkpoint file has an entry for the partition.
     synchronized boolean remembers(TopicPartition partition) {
         return written.values().stream().anyMatch(offsets -> offsets.containsKey(partition));
     }
 
-    /// Whether the cleaner has ever begun to clean the log, whatever the topic's settings say now.
+    /// Whether the cleaner has ever started cleaning the log, regardless of the current topic
+    /// config.
     synchronized boolean wasCleaned(TopicPartition partition) {
         return written.getOrDefault(OffsetCheckpoint.CLEANER, Map.of()).containsKey(partition);
     }
@@ -320,21 +313,21 @@ final class LogDirectory {
             throws IOException {
         if (!offsets.equals(written.get(checkpoint))) {
             checkpoint.write(disk, path, offsets);
-            // No immutable map: in another JVM it has another order, and so would a file made of
-            // it.
+            // Not an immutable map, whose iteration order, and thus the file content, differs
+            // between JVMs.
             written.put(checkpoint, new HashMap<>(offsets));
         }
     }
 
-    /// As [#write(OffsetCheckpoint, Map)], of offsets that are looked up when nobody else writes:
-    /// what [#truncated] has said stays said.
+    /// Like [#write(OffsetCheckpoint, Map)], but collects the offsets under the monitor, so that
+    /// stale offsets cannot overwrite those lowered by [#truncated].
     synchronized void write(
             OffsetCheckpoint checkpoint, Supplier<Map<TopicPartition, Long>> offsets)
             throws IOException {
         write(checkpoint, offsets.get());
     }
 
-    /// Whoever keeps notes on the logs in this directory is told of truncations, too.
+    /// Sets a listener that is also notified of truncations of the logs in this directory.
     void onTruncation(Truncations listener) {
         truncations = listener;
     }
@@ -344,11 +337,11 @@ final class LogDirectory {
         void truncated(TopicPartition partition, long offset) throws IOException;
     }
 
-    /// Of a log that was, or is about to be, truncated to `offset` no checkpoint says any longer
-    /// that more was flushed, deleted or replicated.
+    /// Lowers the log start offset, recovery point and high watermark checkpoints of a log that
+    /// was, or is about to be, truncated to `offset`.
     void truncated(TopicPartition partition, long offset) throws IOException {
         for (OffsetCheckpoint kind : OF_THE_END) {
-            // The next segment may begin at this offset: see PartitionLog.checkpointOffset.
+            // The next segment may start at this offset; see PartitionLog.checkpointOffset.
             boolean heldBack = kind == OffsetCheckpoint.RECOVERY_POINT && offset > 0;
             lower(kind, partition, heldBack ? offset - 1 : offset);
         }
@@ -365,33 +358,33 @@ final class LogDirectory {
         }
     }
 
-    /// Notes the epoch under which this process is registered.
+    /// Records the broker epoch of this process's registration.
     void noteEpoch(long brokerEpoch) {
         markInUse();
         try {
             RegisteredEpoch.write(disk, path, brokerEpoch);
         } catch (IOException e) {
-            met("noting the broker epoch", e);
+            met("failed to record the broker epoch", e);
         }
     }
 
-    /// Leaves the mark of a clean stop; the last thing that is written.
+    /// Writes the clean-shutdown marker. This must be the last write.
     ///
     /// @param brokerEpoch -1 if the broker never registered, which keeps the previous epoch
-    /// @param logs what the logs hold
+    /// @param logs the summaries of the closed logs
     void markClean(long brokerEpoch, Collection<LogSummary> logs) throws IOException {
         long epoch = brokerEpoch >= 0 ? brokerEpoch : brokerEpochAtStop.orElse(-1);
         LogManifest.writeWithMark(disk, path, epoch, logs);
     }
 
-    /// What the last stop has left to say about a log; until [#markLoaded].
+    /// Returns the summary of a log from the last shutdown. Available until [#markLoaded].
     ///
-    /// @return null when nothing is known
+    /// @return null if the log has no summary
     @Nullable LogSummary summary(TopicPartition partition) {
         return summaries.get(partition);
     }
 
-    /// Lets other processes have the directory.
+    /// Unlocks the directory.
     void release() {
         fileSystem.close();
         release(lock, path);
@@ -402,7 +395,7 @@ final class LogDirectory {
             try {
                 lock.close();
             } catch (IOException e) {
-                log.warn("Unlocking {} failed: {}", path, e.toString());
+                log.warn("Failed to unlock {}: {}", path, e.toString());
             }
         }
     }

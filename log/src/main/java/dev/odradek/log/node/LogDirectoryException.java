@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A log directory that cannot be used. The message is one line for the operator: which path, what
-/// is wrong, what to do.
+/// Thrown when a log directory is unusable. The message is one line for the operator: the path, the
+/// problem and the remedy.
 public final class LogDirectoryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +17,8 @@ public final class LogDirectoryException extends RuntimeException {
         this.path = path;
     }
 
-    /// Whether the disk is to blame, so that the other directories can be used without this one.
+    /// Whether the cause is a disk failure, so that the node can continue with its other
+    /// directories.
     boolean isOfDisk() {
         return getCause() instanceof IOException failure
                 && DiskTrouble.of(failure) != DiskTrouble.NO_DESCRIPTORS;

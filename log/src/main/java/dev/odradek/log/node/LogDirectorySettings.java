@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The node's settings that concern all logs, in Kafka's units.
+/// The node settings that apply to all logs, in Kafka's units.
 ///
 /// @param directories `log.dirs`
-/// @param clusterId what meta.properties must say; null accepts any
-/// @param nodeId what meta.properties must say; -1 accepts any
+/// @param clusterId the cluster ID required in `meta.properties`; null accepts any
+/// @param nodeId the node ID required in `meta.properties`; -1 accepts any
 /// @param recoveryThreads `num.recovery.threads.per.data.dir`
 /// @param ioThreads `num.io.threads`, for each directory
 /// @param flushCheckMs `log.flush.scheduler.interval.ms`
@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param retentionCheckMs `log.retention.check.interval.ms`
 /// @param producerExpirationCheckMs `producer.id.expiration.check.interval.ms`
 /// @param initialDelayMs `log.initial.task.delay.ms`
-/// @param flushWindow where nothing else asks to flush
-/// @param trustsPageCache whether after a crash of the process alone only tails are checked
+/// @param flushWindow applies when no topic config requires a flush
+/// @param trustsPageCache whether recovery checks only the log tails after a crash of only the
+///   process
 public record LogDirectorySettings(
         List<Path> directories,
         @Nullable String clusterId,

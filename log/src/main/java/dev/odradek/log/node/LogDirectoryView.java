@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A log directory as DescribeLogDirs shows it.
+/// A log directory, as reported by DescribeLogDirs.
 ///
-/// @param id from meta.properties; null when it has none
-/// @param failure why it is offline; null when it is not
-/// @param isCordoned whether no new log is placed in it
-/// @param stalledMs for how long it has been stalled; 0 while it responds
-/// @param totalBytes of the file system; -1 when it cannot be told
-/// @param usableBytes of the file system; -1 when it cannot be told
+/// @param id the ID from `meta.properties`, or null if the directory has none
+/// @param failure the reason why the directory is offline, or null if it is online
+/// @param isCordoned whether it is excluded from the placement of new logs
+/// @param stalledMs how long it has been stalled, or 0 if it is responsive
+/// @param totalBytes the size of the file system, or -1 if unknown
+/// @param usableBytes the free space of the file system, or -1 if unknown
 public record LogDirectoryView(
         Path path,
         @Nullable Uuid id,
@@ -24,8 +24,9 @@ public record LogDirectoryView(
         long usableBytes,
         List<PartitionLog> logs,
         List<FutureLog> futures) {
-    /// The copy of a log on its way into the directory.
+    /// A future log in the directory.
     ///
-    /// @param offsetLag how many offsets it is behind; -1 when what it is copied from is not there
+    /// @param offsetLag the number of offsets by which it lags its source log, or -1 if the source
+    ///   is missing
     public record FutureLog(PartitionLog log, long offsetLag) {}
 }

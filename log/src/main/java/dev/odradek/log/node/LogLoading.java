@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens all logs of the log directories, in parallel.
+/// Loads all logs of the log directories in parallel.
 final class LogLoading {
     private static final Logger log = LoggerFactory.getLogger(LogLoading.class);
     private static final long PROGRESS_MS = 3_000;
@@ -68,10 +68,10 @@ final class LogLoading {
         this.topicConfigs = topicConfigs;
     }
 
-    /// Directories in which something cannot be read have failed afterwards, and none of their logs
-    /// is among [#logs].
+    /// Loads the logs. A directory with unreadable content is marked as failed, and its logs are
+    /// left out of [#logs].
     ///
-    /// @throws LogDirectoryException when no directory is left, or what was read cannot be
+    /// @throws LogDirectoryException if no directory is left, or the loaded content is inconsistent
     void load(Tasks tasks, List<LogDirectory> directories) {
         long startedMs = environment.clock().monotonicMs();
         saidProgressMs.set(startedMs);
@@ -81,7 +81,7 @@ final class LogLoading {
                 try {
                     submit(pool, directory);
                 } catch (IOException e) {
-                    unreadable(directory, directory.path(), "cannot be listed: " + e, e);
+                    unreadable(directory, directory.path(), "failed to list the directory: " + e, e);
                 }
             }
         }
@@ -108,18 +108,12 @@ final class LogLoading {
         }
         String stop =
                 switch (least) {
-                    case CLEAN_STOP -> "a clean stop";
-                    case PAGE_CACHE -> "an unclean stop that the page cache survived";
-                    case FLUSHED -> "an unclean stop";
+                    case CLEAN_STOP -> "a clean shutdown";
+                    case PAGE_CACHE -> "an unclean shutdown with the page cache intact";
+                    case FLUSHED -> "an unclean shutdown";
                 };
         log.info(
-                "Loaded {} logs in {} ms after {}; read {} bytes again, cut {}; {} unopened",
-                logs.size(),
-                environment.clock().monotonicMs() - startedMs,
-                stop,
-                scannedBytes,
-                cutBytes,
-                resumedCount);
+                "Loaded {} logs in {} ms after {}; scanned {} bytes, truncated {} bytes," + " restored {} logs from the manifest", logs.size(), environment.clock().monotonicMs() - startedMs, stop, scannedBytes, cutBytes, resumedCount);
     }
 
     private void unreadable(LogDirectory directory, Path path, String what, IOException e) {
@@ -145,13 +139,12 @@ final class LogLoading {
         return logs;
     }
 
-    /// Copies that are to take the place of logs in other log directories, whether or not those are
-    /// there.
+    /// Returns the loaded future logs, whether or not their source logs exist.
     Map<TopicPartition, PartitionLog> futures() {
         return futures;
     }
 
-    /// The partition directories in `directory` that wait for their deletion.
+    /// Returns the partition directories in `directory` that are awaiting deletion.
     List<Path> dropped(LogDirectory directory) {
         return dropped.getOrDefault(directory, List.of());
     }
@@ -163,7 +156,8 @@ final class LogLoading {
         Map<TopicPartition, Long> highWatermarks = directory.read(OffsetCheckpoint.HIGH_WATERMARK);
         directory.read(OffsetCheckpoint.CLEANER);
         if (directory.trust() != Trust.CLEAN_STOP) {
-            // A log that was just being made is used from now on: its name must not be lost.
+            // A log whose creation was in progress is used from now on, so its directory entry must
+            // be durable.
             disk.syncDirectory(directory.path());
         }
         List<String> names = disk.list(directory.path());
@@ -182,7 +176,7 @@ final class LogLoading {
                 continue;
             }
             if (parsed == null) {
-                log.warn("{} is no partition's directory and left alone", path);
+                log.warn("Ignoring {}, which is not a partition directory", path);
                 continue;
             }
             TopicPartition partition = parsed.partition();
@@ -191,7 +185,7 @@ final class LogLoading {
             }
             switch (parsed.purpose()) {
                 case DELETE -> dropped.computeIfAbsent(directory, _ -> new ArrayList<>()).add(path);
-                case STRAY -> log.warn("{} is of no topic of this cluster and left alone", path);
+                case STRAY -> log.warn("Ignoring stray log {}, which belongs to no topic of this cluster", path);
                 case CURRENT, FUTURE -> {
                     var found =
                             new Found(
@@ -212,11 +206,11 @@ final class LogLoading {
         }
     }
 
-    /// The directory of a log.
+    /// A partition directory to load.
     ///
-    /// @param startOffset as checkpointed, or 0
-    /// @param recoveryPoint as checkpointed, or 0
-    /// @param summary of its last stop; null when there is none
+    /// @param startOffset the checkpointed log start offset, or 0
+    /// @param recoveryPoint the checkpointed recovery point, or 0
+    /// @param summary the log's summary from the last shutdown, or null
     private record Found(
             LogDirectory directory,
             Path path,
@@ -226,7 +220,7 @@ final class LogLoading {
             long recoveryPoint,
             @Nullable LogSummary summary) {}
 
-    /// @param among takes the log
+    /// @param among receives the loaded log
     private void loadOne(Found found, long highWatermark, Map<TopicPartition, PartitionLog> among) {
         Path path = found.path();
         TopicPartition partition = found.partition();
@@ -241,16 +235,14 @@ final class LogLoading {
                 failures.add(
                         new LogDirectoryException(
                                 path,
-                                "the partition lies in "
-                                        + other.directory()
-                                        + " too; delete the one of the two that is out of date",
+                                "duplicate log directory: the partition also exists in " + other.directory() + "; delete the outdated one",
                                 null));
             }
         } catch (IOException e) {
-            unreadable(found.directory(), path, "cannot be loaded: " + e, e);
+            unreadable(found.directory(), path, "failed to load the log: " + e, e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            log.error("Loading {} failed", path, e);
-            failures.add(new LogDirectoryException(path, "cannot be loaded: " + e, e));
+            log.error("Failed to load log {}", path, e);
+            failures.add(new LogDirectoryException(path, "failed to load the log: " + e, e));
         } finally {
             sayProgress(loadedCount.incrementAndGet());
         }
@@ -260,12 +252,12 @@ final class LogLoading {
         long nowMs = environment.clock().monotonicMs();
         long saidMs = saidProgressMs.get();
         if (nowMs - saidMs >= PROGRESS_MS && saidProgressMs.compareAndSet(saidMs, nowMs)) {
-            log.info("Loaded {} of {} logs, read {} bytes again", done, foundCount, scannedBytes);
+            log.info("Loading logs: {} of {} loaded, {} bytes scanned", done, foundCount, scannedBytes);
         }
     }
 
-    /// Makes a directory, if it is not there from a creation that was cut short, and opens it as an
-    /// empty log. The first flush makes it durable.
+    /// Creates a partition directory, unless an interrupted creation has left one, and opens it as
+    /// an empty log. The first flush makes it durable.
     PartitionLog create(
             LogDirectory directory,
             Path path,
@@ -288,12 +280,11 @@ final class LogLoading {
         return created;
     }
 
-    /// Opens a log again, in this directory or where it was before; what it knows that its files do
-    /// not say is lost.
+    /// Reopens a log, in a new or its previous directory. State that is not in its files is lost.
     ///
-    /// @param like the log as it was, closed
-    /// @param trust what of the files may be taken for true unread
-    /// @param summary of what it held when it was closed well; null when there is none
+    /// @param like the closed log
+    /// @param trust how much of the files can be trusted without validation
+    /// @param summary the log's summary after a clean close, or null
     PartitionLog reopen(
             LogDirectory directory,
             Path path,
@@ -333,14 +324,14 @@ final class LogLoading {
                 at.recoveryPoint(),
                 at.trust(),
                 at.directory().mayHideRefused(),
-                // What the topic sets itself is not known yet.
+                // The topic's own config overrides are not known yet.
                 config.compaction().enabled() || at.directory().wasCleaned(at.partition()),
                 environment.clock().wallMs(),
                 () -> config.segments().randomJitterMs(environment.random()),
                 at.directory()::deleteCleanMarker);
     }
 
-    /// @param topicId given to a log that has none; null for nothing
+    /// @param topicId the ID to assign if the log has none, or null to assign none
     private PartitionLog open(Found at, @Nullable Uuid topicId, LogConfig config)
             throws IOException {
         RecoveryRequest request = request(at, config);
@@ -351,7 +342,7 @@ final class LogLoading {
                 resumedCount.incrementAndGet();
                 return log(at, summary.topicId(), config, resumed);
             }
-            log.info("{} is no longer what the last stop left, and is opened", at.path());
+            log.info("Log {} has changed since the last shutdown; loading it from its files", at.path());
         }
         RecoveredLog recovered = LogRecovery.open(request);
         scannedBytes.addAndGet(recovered.scannedBytes());
@@ -368,9 +359,12 @@ final class LogLoading {
                 topicId == null ? recovered : recovered.rooted(false));
     }
 
-    /// @param isNew whether the log is just being made
-    /// @return null when it has none, or its creation was cut short, or a power cut came before its
-    ///   first flush: that one makes it durable before it says that any record is
+    /// Reads the topic ID from `partition.metadata`. The first flush makes that file durable before
+    /// any record counts as flushed.
+    ///
+    /// @param isNew whether the log is being created
+    /// @return null if the log has no topic ID, its creation was interrupted, or the power failed
+    ///   before its first flush
     private @Nullable Uuid topicId(Found at, boolean isNew) throws IOException {
         try {
             return PartitionMetadata.read(environment.disk(), at.path());
@@ -378,8 +372,8 @@ final class LogLoading {
             if (at.recoveryPoint() > 0 && !isNew) {
                 throw e;
             }
-            log.warn("{} was never flushed: {}", at.path(), e.getMessage());
-            // Before what there is of records counts as flushed.
+            log.warn("Deleting the corrupt partition.metadata of {}, which was never flushed: {}", at.path(), e.getMessage());
+            // Delete the file before any existing records count as flushed.
             PartitionMetadata.delete(environment.disk(), at.path());
             return null;
         }
@@ -388,7 +382,7 @@ final class LogLoading {
     private PartitionLog log(Found at, Uuid topicId, LogConfig config, RecoveredLog recovered)
             throws IOException {
         setSpaceAside(recovered, config);
-        // The log must not keep `at`, and with it the summary of each segment.
+        // The log must not retain `at`, which references the summary of every segment.
         LogDirectory directory = at.directory();
         TopicPartition partition = at.partition();
         return new PartitionLog(

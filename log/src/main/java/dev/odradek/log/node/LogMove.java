@@ -19,19 +19,20 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One log on its way into another log directory:
+/// The move of one log to another log directory:
 ///
 /// ```
-///             the copy has all                the cluster knows             swapped
-///   COPYING -------------------> ANNOUNCED ---------------------> ACCEPTED --------> ended
+///             future log caught up            controller accepted           swapped
+///   COPYING -------------------> ANNOUNCED ---------------------> ACCEPTED --------> done
 /// ```
 ///
-/// The copy follows the log as a follower follows its leader: by whole batches, from the log's
-/// start to its end; where the two disagree, since the log was truncated or one of them lost its
-/// end in a crash, it is cut to what they have in common by their leader epochs, and begins anew
-/// where these say nothing. Source: KIP-113, KIP-858, Kafka 4.3.1 ReplicaAlterLogDirsThread.
+/// The future log replicates the source log as a follower replicates its leader: in whole batches,
+/// from the log start offset to the log end offset. If the two diverge, because the source was
+/// truncated or one of them lost its tail in a crash, the future log is truncated to their common
+/// prefix by leader epoch, or starts over if the epochs are inconclusive. Source: KIP-113, KIP-858,
+/// Kafka 4.3.1 ReplicaAlterLogDirsThread.
 ///
-/// Threads: one step at a time; the rest any.
+/// Threads: one step at a time; other methods from any thread.
 final class LogMove {
     private static final Logger log = LoggerFactory.getLogger(LogMove.class);
     private static final int CHUNK_BYTES = 1024 * 1024;
@@ -47,9 +48,10 @@ final class LogMove {
         ACCEPTED
     }
 
-    /// What one step has copied.
+    /// The result of one copy step.
     ///
-    /// @param caughtUp whether the copy has all that the log had when the step began
+    /// @param caughtUp whether the future log has everything that the source had when the step
+    ///   started
     private record Copied(int bytes, boolean caughtUp) {}
 
     private final PartitionLog original;
@@ -80,22 +82,22 @@ final class LogMove {
         return future;
     }
 
-    /// Whether either of its directories is stalled.
+    /// Whether the source or the destination directory is stalled.
     boolean isStalled() {
         return original.isStalled() || future.isStalled();
     }
 
-    /// Ends it; a step that is under way may still fail for that.
+    /// Stops the move, which may cause a step in progress to fail.
     ///
-    /// @return whether the cluster was told already
+    /// @return whether the move has already been announced to the controller
     boolean stop() {
         stopped = true;
         return stage != Stage.COPYING;
     }
 
-    /// Goes on a little.
+    /// Performs the next step.
     ///
-    /// @return in how many ms the next step is due; negative when it has ended
+    /// @return the delay until the next step in ms, or a negative value if the move has ended
     long step() {
         if (stopped) {
             return NEVER;
@@ -112,7 +114,7 @@ final class LogMove {
             if (!copied.caughtUp()) {
                 return moves.pauseMs(copied.bytes());
             }
-            // So that little remains for the swap.
+            // Flush now, so that little remains to be flushed during the swap.
             future.upkeep().flush();
             return switch (stage) {
                 case COPYING -> {
@@ -132,7 +134,7 @@ final class LogMove {
         }
     }
 
-    /// The cluster knows where the replica will lie.
+    /// Records that the controller has accepted the replica's new directory.
     void accepted() {
         if (stage == Stage.ANNOUNCED) {
             stage = Stage.ACCEPTED;
@@ -141,15 +143,14 @@ final class LogMove {
 
     private void logFailure(LogFailureException e) {
         failures.error(() ->
-                "Moving %s to %s failed, retrying: %s"
-                        .formatted(original.topicPartition(), future.directory().getParent(), e));
+                "Failed to move %s to %s, retrying: %s".formatted(original.topicPartition(), future.directory().getParent(), e));
     }
 
-    /// Copies what is missing while the log does not change.
+    /// Copies the remaining records while the source log is frozen.
     void copyRest() {
         while (!copy().caughtUp()) {
             if (stopped) {
-                throw new LogFailureException(future.directory(), "is given up", null);
+                throw new LogFailureException(future.directory(), "the replica move was canceled", null);
             }
         }
     }
@@ -178,7 +179,7 @@ final class LogMove {
         }
     }
 
-    /// @return bytes
+    /// @return the number of bytes copied
     private int copyFrom(long from, long end) {
         int bytesMax = Math.min(CHUNK_BYTES, config.segments().segmentBytes());
         return switch (original.read(from, bytesMax, ReadBound.LOG_END, true)) {
@@ -214,7 +215,7 @@ final class LogMove {
         try {
             slice.readInto(chunk);
         } catch (IOException e) {
-            throw new LogFailureException(original.directory(), "cannot be read", e);
+            throw new LogFailureException(original.directory(), "failed to read the source log", e);
         } finally {
             slice.release();
         }
@@ -226,28 +227,28 @@ final class LogMove {
                 && scanner.batch().magic() == BatchLayout.MAGIC
                 && scanner.batch().baseOffset() < from) {
             if (from > original.logStartOffset()) {
-                // The copy ends within a batch, so it is of another log.
+                // The future log ends inside a batch of the source, so the logs have diverged.
                 aligned = false;
                 return;
             }
-            // The log starts within a batch.
+            // The log start offset is inside a batch.
             beginAt(scanner.batch().baseOffset());
         }
         SegmentConfig segments = future.config().segments();
         if (chunk.readableBytes() > segments.segmentBytes()) {
-            // One batch, from when segments were larger.
+            // This is a single batch that was written when `segment.bytes` was larger.
             future.reconfigure(
                     future.config().with(segments.withSegmentBytes(chunk.readableBytes())));
         }
         if (future.appendAsFollower(chunk) instanceof AppendOutcome.Rejected rejected) {
             throw new LogFailureException(
                     original.directory(),
-                    "cannot be copied at offset " + from + ": " + rejected.detail(),
+                    "failed to copy the log at offset " + from + ": " + rejected.detail(),
                     null);
         }
     }
 
-    /// Cuts the copy to what it has in common with the log.
+    /// Truncates the future log to the prefix that it shares with the source log.
     private void align() {
         long start = original.logStartOffset();
         long common = commonEnd();
@@ -256,7 +257,7 @@ final class LogMove {
                 beginAt(start);
             }
         } else if (common < future.logEndOffset()) {
-            log.info("The copy of {} is cut to offset {}", original, common);
+            log.info("Truncating the future log of {} to offset {}", original, common);
             future.truncateTo(common);
             moves.truncated(future);
         }
@@ -267,7 +268,7 @@ final class LogMove {
         moves.truncated(future);
     }
 
-    /// Up to where the copy has what the log has; -1 where that is not known.
+    /// Returns the offset up to which the future log matches the source log, or -1 if unknown.
     private long commonEnd() {
         long end = future.logEndOffset();
         int epoch = future.epochs().truncateFromEnd(end).latestEpoch();

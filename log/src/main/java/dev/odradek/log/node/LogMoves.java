@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves logs from one log directory to another while they are used (KIP-113): begins a move, goes
-/// on with it after a start, gives it up, and has the copy take the log's place.
+/// Moves live logs between log directories (KIP-113): starts, resumes and cancels moves, and swaps
+/// in the future log.
 ///
-/// A move outlives the process: what is found at a start goes on once the log is used again, see
-/// [#resume]. A log that was ever cleaned is then copied anew: a cleaning in between, by a process
-/// that did not see the copy, could have taken away what the copy lacks.
+/// A move survives a restart: a future log found at startup is resumed once its log is in use
+/// again; see [#resume]. A log that has ever been cleaned is then copied from the start, because a
+/// process that did not see the future log may have removed records that the future log still
+/// needs.
 ///
-/// Thread-safe. A partition's log and its copy change under its lock in [PartitionLocks].
+/// Thread-safe. A partition's log and its future log change under its lock in [PartitionLocks].
 public final class LogMoves {
     private static final Logger log = LoggerFactory.getLogger(LogMoves.class);
 
@@ -64,41 +65,43 @@ public final class LogMoves {
         this.queue = queue;
     }
 
-    // --- for the broker --------------------------------------------------------------------------
+    // --- Broker API ------------------------------------------------------------------------------
 
-    /// Who uses the logs; set before the first move.
+    /// Sets the handler that coordinates moves with the broker. Must be called before the first
+    /// move.
     public void host(ReplicaMoveHandler user) {
         host = user;
     }
 
-    /// How many logs are copied at a time, and how many bytes of them in a second, in sum.
+    /// Sets the number of logs copied concurrently and their combined rate in bytes per second.
     public void limits(int threadCount, double bytesPerSecond) {
         queue.threads(threadCount);
         throttle.bytesPerSecond(bytesPerSecond);
     }
 
-    /// Why no log can move into a directory, whichever it is.
+    /// Checks whether a directory can be the destination of a replica move.
     ///
-    /// @param destination as clients name it, absolute
-    /// @return NONE, LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, or INVALID_REPLICA_ASSIGNMENT for one
-    ///   that is cordoned
+    /// @param destination the absolute path, as given by the client
+    /// @return NONE, LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, or INVALID_REPLICA_ASSIGNMENT for a
+    ///   cordoned directory
     public ErrorCode refusal(String destination) {
         return placement.refusal(destination);
     }
 
-    /// Notes where the log is to be made, should it be one day.
+    /// Records the preferred directory of a log, in case the log is created later.
     ///
-    /// @param destination not refused
+    /// @param destination a directory accepted by [#refusal]
     public void prefer(TopicPartition partition, String destination) {
         placement.prefer(partition, Path.of(destination));
     }
 
-    /// Begins to move a log; gives up a move of it to elsewhere. Where it is in the directory, or
-    /// on its way there, nothing else is done. Source: Kafka 4.3.1
+    /// Starts moving a log, and cancels any move of it to another destination. Does nothing more if
+    /// the log is already in, or moving to, the destination. Source: Kafka 4.3.1
     /// ReplicaManager.alterReplicaLogDirs.
     ///
-    /// @param destination not refused
-    /// @return NONE, or KAFKA_STORAGE_ERROR when it cannot, as while any directory is offline
+    /// @param destination a directory accepted by [#refusal]
+    /// @return NONE, or KAFKA_STORAGE_ERROR if the move cannot start, for example while any
+    ///   directory is offline
     public ErrorCode move(TopicPartition partition, String destination) {
         try {
             checkNotStalled(partition, Path.of(destination));
@@ -107,7 +110,7 @@ public final class LogMoves {
             }
             return ErrorCode.NONE;
         } catch (LogFailureException e) {
-            log.warn("{} does not move to {}: {}", partition, destination, e.toString());
+            log.warn("Failed to start moving {} to {}: {}", partition, destination, e.toString());
             return ErrorCode.KAFKA_STORAGE_ERROR;
         }
     }
@@ -117,25 +120,25 @@ public final class LogMoves {
         if ((to != null && to.health().isStalled())
                 || Stream.of(directories.get(partition), futures.get(partition))
                         .anyMatch(each -> each != null && each.isStalled())) {
-            throw new LogFailureException(destination, "or the log's directory is stalled", null);
+            throw new LogFailureException(destination, "the source or destination directory is stalled", null);
         }
     }
 
-    /// The log is used: goes on with its move, if an earlier process had begun one.
+    /// Resumes a move that an earlier process started, if any. Called when the log is in use again.
     public void resume(TopicPartition partition) {
         try (var _ = directories.lock(partition)) {
             goOn(partition);
         } catch (LogFailureException e) {
-            log.error("The move of {} does not go on: {}", partition, e.toString());
+            log.error("Failed to resume the replica move of {}: {}", partition, e.toString());
         }
     }
 
-    /// How many logs are on their way.
+    /// Returns the number of moves in progress.
     public int count() {
         return moves.size();
     }
 
-    /// By how many offsets the copy is behind that is farthest behind; 0 when none is made.
+    /// Returns the largest offset lag of any future log, or 0 if no move is in progress.
     public long lagMax() {
         long most = 0;
         for (LogMove move : moves.values()) {
@@ -145,28 +148,27 @@ public final class LogMoves {
         return most;
     }
 
-    // --- under the partition's lock
-    // ---------------------------------------------------------------
+    // --- Called under the partition's lock -------------------------------------------------------
 
-    /// @throws LogFailureException when the log cannot move, or is not there
+    /// @throws LogFailureException if the log cannot be moved or does not exist
     private void begin(TopicPartition partition, Path destination) {
         PartitionLog future = futures.get(partition);
         if (future != null && !destination.equals(future.directory().getParent())) {
-            log.info("The move of {} to {} is given up", partition, future.directory().getParent());
+            log.info("Canceling the replica move of {} to {}", partition, future.directory().getParent());
             giveUp(partition, false);
             future = null;
         }
         PartitionLog original = directories.get(partition);
         LogDirectory to = placement.online(destination);
         if (original == null || to == null || directories.isClosed()) {
-            throw new LogFailureException(destination, "or the log is offline", null);
+            throw new LogFailureException(destination, "the log or the destination directory is offline", null);
         }
         if (future != null || to.holds(original)) {
             return;
         }
         if (placement.offlineCount() > 0) {
             throw new LogFailureException(
-                    destination, "takes no log while a log directory is offline", null);
+                    destination, "replicas cannot be moved while a log directory is offline", null);
         }
         String failure = original.failure();
         if (failure != null) {
@@ -176,8 +178,8 @@ public final class LogMoves {
         try {
             start(original, futures.create(original, to, cleanerOffsets));
         } catch (IOException e) {
-            to.met("a copy of " + original + " cannot be made", e);
-            throw new LogFailureException(destination, "a copy cannot be made", e);
+            to.met("failed to create a future log for " + original, e);
+            throw new LogFailureException(destination, "failed to create the future log", e);
         }
     }
 
@@ -203,7 +205,7 @@ public final class LogMoves {
     private void start(PartitionLog original, PartitionLog future) {
         var move = new LogMove(original, future, this);
         moves.put(original.topicPartition(), move);
-        log.info("{} moves to {}", original, future.directory().getParent());
+        log.info("Started moving {} to {}", original, future.directory().getParent());
         queue.add(move);
         // A directory goes offline without the partition's lock, and may have missed this move.
         if (original.failure() != null || future.failure() != null) {
@@ -214,9 +216,9 @@ public final class LogMoves {
         }
     }
 
-    /// Ends the move of a log, if there is one, and drops the copy.
+    /// Cancels the move of a log, if any, and deletes its future log.
     ///
-    /// @param gone whether the log itself goes, too
+    /// @param gone whether the source log is being removed too
     void giveUp(TopicPartition partition, boolean gone) {
         PartitionLog future = futures.get(partition);
         stop(partition, gone);
@@ -226,7 +228,8 @@ public final class LogMoves {
         }
     }
 
-    /// Ends a move without a swap. Where the cluster was told of it, it is told that the log stays.
+    /// Stops a move without a swap. If the move was already announced, the controller is notified
+    /// that the replica stays in its directory.
     void stop(TopicPartition partition, boolean gone) {
         LogMove stopped = moves.remove(partition);
         if (stopped == null) {
@@ -239,11 +242,11 @@ public final class LogMoves {
         }
     }
 
-    /// A log that was about to move here when its process died may be complete: then it is all
-    /// there is of it.
+    /// Promotes a future log that has no source log. A crash during the swap can leave a complete
+    /// future log as the only copy.
     ///
-    /// @param directoryId of the directory where the cluster has the replica; null for none
-    /// @return null when there is no such
+    /// @param directoryId the replica's directory in the cluster metadata, or null
+    /// @return the promoted log, or null if there is no suitable future log
     @Nullable PartitionLog promote(
             TopicPartition partition, Uuid topicId, LogConfig config, @Nullable Uuid directoryId) {
         PartitionLog future = futures.get(partition);
@@ -255,39 +258,39 @@ public final class LogMoves {
         if (known && placement.offlineCount() > 0) {
             throw new LogFailureException(
                     future.directory(),
-                    "may lack records of what it is copied from, in a log directory that is"
-                            + " offline",
+                    "the future log may be incomplete, because its source log may be in an" + " offline log directory",
                     null);
         }
         if (directory == null
                 || !known
                 || (directoryId != null && placement.isOfAnother(directory, directoryId))) {
-            // The log that it is a copy of should be there.
+            // The source log should exist, so this future log is stray.
             Path aside = futures.drop(partition, Purpose.STRAY);
-            log.warn("{} is the copy of a log that is not there; set aside as {}", future, aside);
+            log.warn("Found future log {} without a source log; renamed it to {}", future, aside);
             return null;
         }
         try {
             return futures.promote(future, directory, config);
         } catch (IOException e) {
-            directory.met(future.directory() + " cannot be made the log", e);
-            throw new LogFailureException(future.directory(), "cannot be made the log", e);
+            directory.met("failed to promote the future log " + future.directory(), e);
+            throw new LogFailureException(future.directory(), "failed to promote the future log", e);
         }
     }
 
-    // --- for the moves ---------------------------------------------------------------------------
+    // --- Called by LogMove -----------------------------------------------------------------------
 
     Clock clock() {
         return clock;
     }
 
-    /// How long a move is to wait that has just copied so many bytes; not longer than the rate
-    /// stands that was in force, so it is asked again after that.
+    /// Returns how long a move must pause after copying `bytes`. The pause is capped because the
+    /// rate may change; the move asks again afterwards.
     long pauseMs(int bytes) {
         return Math.min(PAUSE_MS_MAX, throttle.moved(bytes, clock.nanoTime()));
     }
 
-    /// A copy was truncated: what is written again is not durable.
+    /// Lowers the checkpointed recovery point after a future log was truncated, because the offsets
+    /// written again are not durable.
     void truncated(PartitionLog future) {
         LogDirectory directory = placement.holding(future);
         if (directory != null) {
@@ -295,7 +298,7 @@ public final class LogMoves {
         }
     }
 
-    /// The copy has caught up: the cluster is to know where the replica will lie.
+    /// Announces the replica's new directory to the controller, once the future log has caught up.
     void announce(LogMove move) {
         queue.remove(move);
         announce(move.original(), move.future(), move::accepted);
@@ -311,7 +314,7 @@ public final class LogMoves {
         }
     }
 
-    /// @return whether it has ended
+    /// @return whether the move has ended
     boolean swap(LogMove move) {
         PartitionLog original = move.original();
         TopicPartition partition = original.topicPartition();
@@ -330,11 +333,8 @@ public final class LogMoves {
         PartitionLog now = directories.get(partition);
         if (now != null && !Objects.equals(placement.holding(now), placement.holding(original))) {
             log.info(
-                    "{} has moved to {}; appends waited {} ms",
-                    now,
-                    now.directory().getParent(),
-                    clock.monotonicMs() - startedMs);
-            // The cluster may have been told since that the replica lies where it was.
+                    "Moved {} to {}; appends were blocked for {} ms", now, now.directory().getParent(), clock.monotonicMs() - startedMs);
+            // The replica's old directory may have been reported to the controller in the meantime.
             announce(original, now, () -> {});
         } else {
             announce(original, original, () -> {});
@@ -348,16 +348,16 @@ public final class LogMoves {
             checkpoints.writeRecoveryPoints(directory);
             checkpoints.writeHighWatermarks(directory);
         } catch (LogFailureException e) {
-            // What they say of the log in the directory that it left is not read.
-            log.warn("After the move of {}: {}", moved.topicPartition(), e.toString());
+            // Stale entries in the directory that the log has left are never read.
+            log.warn("Failed to write checkpoints after the replica move of {}: {}", moved.topicPartition(), e.toString());
         }
     }
 
-    /// The copy takes the place of the log.
+    /// Replaces the log with its future log.
     ///
-    /// @return the log from now on, in the one or the other directory; null when nothing was done
-    /// @throws LogFailureException when it failed, and the log is as it was or its directory has
-    ///   failed
+    /// @return the new current log, in either directory, or null if nothing was done
+    /// @throws LogFailureException if the swap failed; either the source log is unchanged or its
+    ///   directory has failed
     private @Nullable PartitionLog exchange(LogMove move) {
         try (var _ = directories.lock(move.original().topicPartition())) {
             PartitionLog original = move.original();
@@ -398,11 +398,11 @@ public final class LogMoves {
             }
         } catch (IOException e) {
             throw new LogFailureException(
-                    to.path(), "writing " + OffsetCheckpoint.CLEANER.fileName() + " failed", e);
+                    to.path(), "failed to write " + OffsetCheckpoint.CLEANER.fileName(), e);
         }
     }
 
-    /// Ends all steps; what is unfinished goes on after the next start.
+    /// Stops all moves. Unfinished moves resume after the next startup.
     void close() {
         queue.refuse();
         moves.values().forEach(LogMove::stop);

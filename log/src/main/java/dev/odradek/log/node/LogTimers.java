@@ -24,7 +24,7 @@ final class LogTimers implements LogScheduler, AutoCloseable {
         this.workers = tasks.pool("log-manager", 1);
     }
 
-    /// The queue that keeps time.
+    /// Returns the timer queue.
     TaskQueue queue() {
         return queue;
     }
@@ -46,7 +46,7 @@ final class LogTimers implements LogScheduler, AutoCloseable {
             return;
         }
         if (!pool.tryExecute(() -> runLogged(task))) {
-            log.debug("The logs are closed; left undone: {}", task);
+            log.debug("Skipped task {} because the logs are closed", task);
         }
     }
 
@@ -54,13 +54,13 @@ final class LogTimers implements LogScheduler, AutoCloseable {
         try {
             task.run();
         } catch (LogFailureException e) {
-            log.error("Background work on a log failed: {}", e.toString());
+            log.error("Background log task failed: {}", e.toString());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("running a background task of a log", bug);
         }
     }
 
-    /// Drops what was to come later, finishes what runs.
+    /// Discards scheduled tasks and waits for running ones.
     @Override
     public void close() {
         queue.close();

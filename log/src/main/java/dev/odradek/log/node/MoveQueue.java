@@ -11,11 +11,11 @@ import java.util.Queue;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
 
-/// Runs the steps of moves. As many logs are copied at a time as there are threads, and the others
-/// wait. Moves that have caught up do not count. Neither do moves from or to a stalled directory,
-/// so moves between healthy directories take their places and their threads.
+/// Runs the steps of replica moves. At most one log per thread is copied at a time, and the others
+/// wait. Moves that have caught up do not count toward the limit. Neither do moves from or to a
+/// stalled directory, so moves between healthy directories can take over their slots and threads.
 ///
-/// Thread-safe. Its monitor is a leaf and is not held during a step.
+/// Thread-safe. The monitor is a leaf lock and is not held during a step.
 final class MoveQueue {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(MoveQueue.class));
     private static final long STALL_CHECK_MS = 1_000;
@@ -31,7 +31,7 @@ final class MoveQueue {
     private boolean isCheckScheduled;
     private boolean closed;
 
-    /// @param threads at first, see [#threads]
+    /// @param threads the initial limit; see [#threads]
     MoveQueue(Tasks tasks, LogTimers timers, int threads) {
         this.pool = tasks.pool("log-move", Integer.MAX_VALUE);
         this.timers = timers;
@@ -43,13 +43,13 @@ final class MoveQueue {
         threads = count;
     }
 
-    /// Runs the steps of a move until it has ended, from its turn on.
+    /// Queues a move. Once its turn comes, its steps run until it ends.
     synchronized void add(LogMove move) {
         waitingForTurn.add(move);
         dispatch();
     }
 
-    /// It is no longer copied, and another one's turn comes. Its steps go on until it has ended.
+    /// Frees the copy slot of a move for the next one. Its steps continue until it ends.
     synchronized void remove(LogMove move) {
         waitingForTurn.remove(move);
         copying.remove(move);
@@ -117,12 +117,12 @@ final class MoveQueue {
         }
     }
 
-    /// Begins no more steps. The next start goes on with the moves.
+    /// Stops starting new steps. The moves resume after the next startup.
     synchronized void refuse() {
         closed = true;
     }
 
-    /// Waits for the steps that are under way; after [#refuse].
+    /// Waits for the running steps. Call [#refuse] first.
     void close() {
         pool.close();
     }

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A log directory that has failed, and what went with it.
+/// A failed log directory and the partitions that went offline with it.
 ///
-/// @param id null when it has none, or could not be read
-/// @param partitions whose logs lay in it
+/// @param id the directory ID, or null if it has none or it could not be read
+/// @param partitions the partitions whose logs were in the directory
 public record OfflineDirectory(
         Path path, @Nullable Uuid id, String reason, Set<TopicPartition> partitions) {
     public OfflineDirectory {

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives partitions' directories other names within their log directory, durably, and deletes them.
+/// Durably renames partition directories within their log directory, and deletes them.
 final class PartitionRenames {
     private static final Logger log = LoggerFactory.getLogger(PartitionRenames.class);
 
@@ -32,15 +32,15 @@ final class PartitionRenames {
         this.directories = directories;
     }
 
-    /// A name that no other directory bears.
+    /// Returns a unique directory name.
     String unique(TopicPartition partition, Purpose purpose) {
         return PartitionDirectoryName.name(
                 partition, purpose, random.nextLong(), random.nextLong());
     }
 
-    /// Closes a log as it is and gives its directory a name of its own.
+    /// Closes a log without flushing and renames its directory to a unique name for `purpose`.
     ///
-    /// @return the directory; there may be none where it waits for nothing but its deletion
+    /// @return the new path, which may not exist if the purpose is deletion
     Path setAside(PartitionLog renamed, Purpose purpose) {
         renamed.upkeep().abandon();
         Path from = renamed.directory();
@@ -49,11 +49,11 @@ final class PartitionRenames {
             rename(from, to, purpose != Purpose.DELETE);
             return to;
         } catch (IOException e) {
-            throw new LogFailureException(from, "cannot be renamed to " + to, e);
+            throw new LogFailureException(from, "failed to rename the directory to " + to, e);
         }
     }
 
-    /// @param to beside `from`
+    /// @param to a sibling of `from`
     void rename(Path from, Path to) throws IOException {
         rename(from, to, true);
     }
@@ -73,9 +73,7 @@ final class PartitionRenames {
 
     private void renameByCopy(Path from, Path to, boolean isWanted) throws IOException {
         log.info(
-                "{} cannot be renamed, as overlayfs has it for what came with an image: it is {}",
-                from,
-                isWanted ? "copied" : "deleted at once");
+                "Cannot rename {}, as happens on overlayfs for directories from a container" + " image; it is {} instead", from, isWanted ? "copied" : "deleted immediately");
         try {
             if (isWanted) {
                 var named = PartitionDirectoryName.parse(String.valueOf(from.getFileName()));
@@ -106,9 +104,9 @@ final class PartitionRenames {
     void deleteTree(Path path) {
         try {
             disk.deleteTree(path);
-            log.info("Deleted {}", path);
+            log.info("Deleted partition directory {}", path);
         } catch (IOException e) {
-            log.warn("Deleting {} failed, the next start tries again: {}", path, e.toString());
+            log.warn("Failed to delete {}; the next startup will retry: {}", path, e.toString());
         }
     }
 }

@@ -10,22 +10,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/// Gives a partition's directory another name, or takes it away at once, where the file system
-/// cannot rename it: overlayfs refuses that (EXDEV) for a directory that came with a container's
-/// image.
+/// Renames or immediately deletes a partition directory on a file system that cannot rename it.
+/// Overlayfs rejects the rename (EXDEV) of a directory that comes from a container image.
 ///
 /// ```
-///   copy under a name that     the note is      the copy takes   the original     the note
-///   the next start deletes --> written -------> its name ------> is deleted ----> is deleted
-///                              |
-///   after a crash up to here   |   after a crash from here on the next start does the rest
-///   nothing has happened       |
+///   copy to a name that     write the      rename       delete the     delete the
+///   startup deletes ------> intent file -> the copy --> original ----> intent file
+///                           |
+///   a crash up to here      |   after a crash from here on, the next
+///   changes nothing         |   startup completes the operation
 /// ```
 ///
-/// Threads: any; one at a time.
+/// Threads: any, one at a time.
 final class RenameByCopy {
-    /// Lies in the log directory while an original is deleted: its name, then that of the copy and
-    /// the new one, if there is a copy; a line each.
+    /// The intent file, which exists in the log directory while an original is being deleted. It
+    /// has one name per line: the original and, if there is a copy, the copy and its new name.
     static final String NOTE = ".odradek-rename";
 
     private static final int COPY_BYTES = 1 << 20;
@@ -36,9 +35,9 @@ final class RenameByCopy {
         this.disk = disk;
     }
 
-    /// @param copy beside `from`, of [PartitionDirectoryName.Purpose#DELETE]
-    /// @param to beside `from`
-    /// @throws UnfinishedException when the log directory must not be used before the next start
+    /// @param copy a sibling of `from`, named for [PartitionDirectoryName.Purpose#DELETE]
+    /// @param to a sibling of `from`
+    /// @throws UnfinishedException if the log directory must not be used until the next startup
     synchronized void rename(Path from, Path copy, Path to) throws IOException {
         try {
             copy(from, copy);
@@ -49,21 +48,21 @@ final class RenameByCopy {
         replace(from, List.of(name(from), name(copy), name(to)));
     }
 
-    /// Deletes a directory so that no start finds half of it.
+    /// Deletes a directory such that no startup finds it partly deleted.
     ///
-    /// @throws UnfinishedException when the log directory must not be used before the next start
+    /// @throws UnfinishedException if the log directory must not be used until the next startup
     synchronized void remove(Path from) throws IOException {
         replace(from, List.of(name(from)));
     }
 
-    /// Does the rest of what a crash has interrupted.
+    /// Completes the operation recorded in the intent file, for example after a crash.
     ///
-    /// @param logDirectory has a [#NOTE]
+    /// @param logDirectory a directory that contains a [#NOTE]
     synchronized void finish(Path logDirectory) throws IOException {
         Path note = logDirectory.resolve(NOTE);
         List<String> names = new String(disk.read(note), StandardCharsets.UTF_8).lines().toList();
         for (String name : names) {
-            // What is not a partition's must not be deleted, whatever has happened to the note.
+            // Only partition directories may be deleted, even if the intent file is corrupt.
             if (PartitionDirectoryName.parse(name) == null || name.contains("/")) {
                 throw damaged(note, name);
             }
@@ -77,25 +76,22 @@ final class RenameByCopy {
         disk.deleteTree(logDirectory.resolve(names.getFirst()));
         disk.syncDirectory(logDirectory);
         disk.delete(note);
-        // Another log may be made under the name, which the note must not take away.
+        // A new log may be created under the same name, and a restored intent file must not delete
+        // it.
         disk.syncDirectory(logDirectory);
     }
 
     private static IOException damaged(Path note, String found) {
         return new IOException(
-                note
-                        + " is damaged (\""
-                        + found
-                        + "\" is no partition's directory): delete it, and of two directories of one"
-                        + " partition the one with fewer files");
+                note + " is corrupt (\"" + found + "\" is not a partition directory); delete the file and, if a" + " partition has two directories, the one with fewer files");
     }
 
-    /// The original may be deleted in part, and the next start will delete the rest.
+    /// Thrown when the original may be partly deleted. The next startup deletes the rest.
     static final class UnfinishedException extends IOException {
         private static final long serialVersionUID = 1;
 
         UnfinishedException(Path from, IOException cause) {
-            super(from + " is renamed by half, the next start does the rest: " + cause, cause);
+            super("The rename of " + from + " is incomplete; the next startup will finish it: " + cause, cause);
         }
     }
 
@@ -136,7 +132,7 @@ final class RenameByCopy {
             }
             target.force(true);
         }
-        // Retention goes by it where records have no times.
+        // Retention uses the modification time if the records have no timestamps.
         disk.lastModifiedMs(to, disk.lastModifiedMs(from));
     }
 

@@ -6,20 +6,20 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whoever uses the logs, as a move of one of them to another log directory needs it.
+/// The broker's side of a replica move between log directories.
 public interface ReplicaMoveHandler {
-    /// The replica will soon lie in another log directory, does so now, or stays where it is after
-    /// all: tells the cluster.
+    /// Reports a replica's directory to the controller: before a move completes, after it, or when
+    /// it is canceled.
     ///
-    /// @param directoryId where it lies then
-    /// @param done runs once the cluster knows that, or what it was told of the replica since; on
-    ///   any thread
+    /// @param directoryId the directory to assign
+    /// @param done runs on any thread once the controller has accepted this or a later assignment
+    ///   of the replica
     void assign(PartitionLog moved, Uuid directoryId, Runnable done);
 
-    /// Runs `swap` while nothing is appended to the partition's log, and uses the log that it gives
-    /// from then on.
+    /// Runs `swap` while appends to the partition's log are blocked, and switches to the log that
+    /// it returns.
     ///
-    /// @param swap gives null when nothing is to change
-    /// @return whether another log is used now
+    /// @param swap returns null if nothing is to change
+    /// @return whether the partition now uses a different log
     boolean exchange(TopicPartition partition, Supplier<@Nullable PartitionLog> swap);
 }

@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 /// local segment and the earlier leader epochs would be deleted, and Kafka needs both to find the
 /// remote segments.
 ///
-/// @param startOffset first offset of the log
-/// @param localStartOffset first offset of its local segments; greater than `startOffset`
+/// @param startOffset the log start offset
+/// @param localStartOffset the first offset of the local segments; greater than `startOffset`
 public record TieredLog(Path directory, long startOffset, long localStartOffset) {
-    /// Directory that Kafka creates in a log directory when tiered storage is enabled.
+    /// The directory that Kafka creates in a log directory when tiered storage is enabled.
     public static final String INDEX_CACHE = "remote-log-index-cache";
 
     private static final long UNKNOWN = -1;
 
-    /// Searches a log directory for such a log, without changing anything.
+    /// Searches a log directory for a log with remote segments, without changing anything.
     ///
     /// @param tiered selects the topics that have tiered storage enabled
     /// @return null if the logs of these topics are entirely local
@@ -48,7 +48,7 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
                     || !disk.isDirectory(directory)) {
                 continue;
             }
-            // Either file may lag behind a deletion, so the later offset counts.
+            // Either file may lag behind a deletion, so use the higher offset.
             long start =
                     Math.max(
                             checkpointed.getOrDefault(parsed.partition(), UNKNOWN),
@@ -66,7 +66,8 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
         try {
             return OffsetCheckpoint.LOG_START.read(disk, logDirectory);
         } catch (CorruptCheckpointException _) {
-            // Loading reports it. The leader epochs still show where a log starts.
+            // Log loading reports the corrupt file. The leader epochs still show where a log
+            // starts.
             return Map.of();
         }
     }
@@ -76,7 +77,8 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
             List<EpochEntry> epochs = EpochCheckpoint.read(disk, directory);
             return epochs.isEmpty() ? UNKNOWN : epochs.getFirst().startOffset();
         } catch (CorruptCheckpointException _) {
-            // Loading reports it. The checkpoint still shows where the log starts.
+            // Log loading reports the corrupt file. The checkpoint still shows where the log
+            // starts.
             return UNKNOWN;
         }
     }

@@ -4,9 +4,9 @@ import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import java.util.function.BooleanSupplier;
 
-/// One thread for the disk calls of callers that must not wait long, such as the metadata thread. A
-/// caller waits for its task for at most [#WAIT_MS], and not at all behind an overdue task. Tasks
-/// run in order.
+/// A single thread for the disk calls of callers that must not block for long, such as the metadata
+/// thread. A caller waits at most [#WAIT_MS] for its task, and not at all if an earlier task is
+/// overdue. Tasks run in order.
 ///
 /// Thread-safe.
 final class TimedWorker {
@@ -18,7 +18,7 @@ final class TimedWorker {
     private int unfinished;
     private boolean overdue;
 
-    /// @param thread a pool of one
+    /// @param thread a single-threaded pool
     /// @param isStalled whether the tasks are known to block
     TimedWorker(WorkerPool thread, BooleanSupplier isStalled) {
         this.thread = thread;
@@ -36,7 +36,7 @@ final class TimedWorker {
 
     /// Runs a task, and waits for it unless the worker [#isBlocked].
     ///
-    /// @return whether it has ended; if not, it runs later unless the worker is closed
+    /// @return whether the task has finished; if not, it runs later unless the worker is closed
     boolean run(Runnable task) {
         if (isBlocked()) {
             submit(task);
@@ -55,7 +55,7 @@ final class TimedWorker {
         return false;
     }
 
-    /// Runs a task later, unless the worker is closed.
+    /// Runs a task asynchronously, unless the worker is closed.
     void submit(Runnable task) {
         if (!thread.tryExecute(counted(task))) {
             onFinished();
@@ -79,7 +79,7 @@ final class TimedWorker {
         }
     }
 
-    /// Waits for all tasks.
+    /// Waits for all tasks to finish.
     void close() {
         thread.close();
     }

@@ -16,27 +16,28 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Flushes in the background what no setting asks to flush, so that a power cut loses only the
-/// records of the last [AdaptiveWindow] and the recovery point is never far behind. Appends do not
-/// wait for it.
+/// Flushes logs in the background when no config requires a flush, so that a power failure loses
+/// only the records of the last [AdaptiveWindow] and the recovery point never lags far. Appends do
+/// not wait for these flushes.
 ///
-/// Rounds run while there is something to flush or the window has to shrink: an idle node is not
-/// woken for them.
+/// Rounds run only while there is something to flush or the window has to shrink, so an idle node
+/// is not woken up.
 ///
-/// Many logs of one directory are made durable by one flush of their file system where that tells
-/// of every failure, otherwise and a few by one `fdatasync` each.
+/// Many logs in one directory are made durable by one flush of their file system, provided that it
+/// reports every failure. Otherwise, or if there are few logs, each gets its own `fdatasync`.
 ///
-/// Threads: one instance for each log directory; one round at a time, on its workers.
+/// Threads: one instance per log directory; one round at a time, on the directory's workers.
 final class WriteBack {
     private static final Logger log = LoggerFactory.getLogger(WriteBack.class);
     private static final BugLog bugs = new BugLog(log);
 
     private static final int LOGS_PER_THREAD = 8;
 
-    // Should this process die, the next one writes again what was written since.
+    // The minimum interval between recovery point checkpoints. After a crash, the next process
+    // rewrites everything written since the last one.
     private static final long CHECKPOINT_MS_MIN = 5_000;
 
-    // With very many logs the pause is so many times as long as it takes to write how far they are.
+    // With very many logs, the interval is this multiple of the time that a checkpoint takes.
     private static final long CHECKPOINT_PAUSE_FACTOR = 50;
 
     private final Clock clock;
@@ -49,16 +50,16 @@ final class WriteBack {
     private final Timer flushes;
     private final Runnable checkpoint;
     private long nextCheckpointMs;
-    // Whether a round is to come; written under this object's monitor.
+    // Whether a round is scheduled. Written under this object's monitor.
     private volatile boolean armed;
     private boolean started;
-    // What was appended before is durable; counts while armed.
+    // Everything appended before this time is durable. Valid only while armed.
     private volatile long flushedBeforeMs;
     private volatile boolean flushing;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
-    /// @param flushes counts those of many logs at once
-    /// @param checkpoint writes the recovery points, for the next start
+    /// @param flushes records the latency of group flushes
+    /// @param checkpoint writes the recovery points, for the next startup
     WriteBack(
             Clock clock,
             Disk disk,
@@ -82,7 +83,7 @@ final class WriteBack {
         workers.whenBehind(this::isBehind);
     }
 
-    /// Starts the rounds: two in each window in which something is written.
+    /// Starts the rounds: two per window while there are writes.
     synchronized void start() {
         started = window.lengthMs() > 0;
         if (armed) {
@@ -90,7 +91,7 @@ final class WriteBack {
         }
     }
 
-    /// Something was written, and lies in [DirectoryWorkers]; any thread.
+    /// Schedules a round if [DirectoryWorkers] has written logs. May be called from any thread.
     private void arm() {
         if (armed || !workers.hasWritten()) {
             return;
@@ -120,19 +121,20 @@ final class WriteBack {
                     next();
                 }
             }
-            // Who wrote in between may have found it armed.
+            // A concurrent writer may have seen the old value of `armed`.
             arm();
         }
     }
 
-    /// For how long the oldest record has lain unflushed, at most; in ms, 0 when all are flushed.
+    /// Returns an upper bound on the age of the oldest unflushed record in ms, or 0 if all are
+    /// flushed.
     long unflushedMs() {
         return armed && (flushing || workers.hasWritten())
                 ? clock.monotonicMs() - flushedBeforeMs
                 : 0;
     }
 
-    /// Whether appends are to wait for their flush.
+    /// Whether appends must wait for their flush.
     boolean isBehind() {
         return slowsAppends && isTooOld(unflushedMs());
     }
@@ -204,7 +206,8 @@ final class WriteBack {
                 logs.forEach(this::flush);
                 return;
             }
-            // Only their own files tell of what failed before this process began.
+            // A writeback failure from before this process started can only be detected on the
+            // log's own files.
             inParallel(
                     logs.stream().filter(each -> each.upkeep().holdsUnflushedOfEarlier()).toList());
             if (!flushTogether(logs)) {
@@ -218,7 +221,7 @@ final class WriteBack {
 
     private void inParallel(List<PartitionLog> logs) {
         if (!logs.isEmpty()) {
-            // A few for each thread, or it would cost more to make than it saves.
+            // Give each thread several logs, or starting it costs more than it saves.
             int threads = Math.clamp(logs.size() / LOGS_PER_THREAD, 1, GroupFlush.THREADS);
             try (WorkerPool pool = tasks.pool(workers.poolName("log-write-back"), threads)) {
                 logs.forEach(each -> pool.execute(() -> flush(each)));
@@ -233,7 +236,7 @@ final class WriteBack {
             log.error("{}", e.toString());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("flushing " + each, bug);
-            // The next round is to take it again.
+            // Retry the log in the next round.
             workers.wrote(each);
         }
     }
@@ -248,11 +251,9 @@ final class WriteBack {
             }
             return flushed;
         } catch (IOException e) {
-            // Each file's own flush says which of them is hurt.
+            // Flushing each file separately shows which one has failed.
             log.warn(
-                    "Flushing {} as a whole failed, flushing file by file: {}",
-                    directory.path(),
-                    e.toString());
+                    "Failed to flush the file system of {}, flushing its files individually: {}", directory.path(), e.toString());
             return false;
         }
     }

@@ -1,12 +1,13 @@
-/// All logs of a node: [dev.odradek.log.node.LogDirectories] opens them at the start, makes and
-/// drops them, and closes them; beside that it flushes, checkpoints, cleans and deletes in the
-/// background, moves logs from one directory to another, and takes directories offline that fail.
-/// What one log is, and does, is told in [dev.odradek.log], which does not know this package.
+/// Manages all logs of a node. [dev.odradek.log.node.LogDirectories] loads them at startup, and
+/// creates, deletes and closes them. In the background it also flushes, checkpoints, compacts and
+/// deletes, moves replicas between log directories, and takes failed directories offline. A single
+/// log is described in [dev.odradek.log], which does not depend on this package.
 ///
-/// Owns everything below `log.dirs` except `__cluster_metadata-0`, which is the quorum's.
+/// Owns everything under `log.dirs` except `__cluster_metadata-0`, which belongs to the metadata
+/// quorum.
 ///
-/// Threads: which logs there are is guarded by the monitor of
-/// [dev.odradek.log.node.LogDirectories]; what blocks runs on its workers.
+/// Threads: the set of logs is guarded by the monitor of [dev.odradek.log.node.LogDirectories].
+/// Blocking work runs on its worker threads.
 @NullMarked
 package dev.odradek.log.node;
 

@@ -1,13 +1,13 @@
 package dev.odradek.log.producer;
 
-/// Who appends: it decides what is checked and who assigns offsets.
+/// The source of an append, which determines the validation and how offsets are assigned.
 public enum AppendOrigin {
-    /// A producer: sequences and epochs are checked, offsets are assigned.
+    /// A producer. Sequence numbers and epochs are validated, and offsets are assigned.
     CLIENT,
-    /// A coordinator of this node: epochs are checked, offsets are assigned.
+    /// A coordinator on this node. Epochs are validated, and offsets are assigned.
     COORDINATOR,
-    /// The leader's log, copied: taken as it is.
+    /// Replication from the leader. Batches are accepted unchanged.
     REPLICATION,
-    /// The quorum's leader: offsets and epochs are in the batches already.
+    /// The leader of the metadata quorum. The batches already have their offsets and epochs.
     RAFT_LEADER
 }

@@ -1,8 +1,8 @@
 package dev.odradek.log.producer;
 
-/// A transaction whose marker has been met.
+/// A transaction that has been ended by a marker.
 ///
-/// @param firstOffset of its first record
-/// @param lastOffset of its marker
+/// @param firstOffset the offset of its first record
+/// @param lastOffset the offset of its marker
 public record CompletedTransaction(
         long producerId, long firstOffset, long lastOffset, boolean aborted) {}

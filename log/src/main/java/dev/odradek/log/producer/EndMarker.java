@@ -5,11 +5,11 @@ import dev.odradek.wire.record.RecordCursor;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/// What a control batch says about a transaction.
+/// The content of a transaction marker.
 ///
-/// @param commit or abort
-/// @param coordinatorEpoch of the coordinator that ended it
-/// @param timestampMs of the record, epoch ms
+/// @param commit true for a commit, false for an abort
+/// @param coordinatorEpoch the epoch of the coordinator that ended the transaction
+/// @param timestampMs the timestamp of the control record, epoch ms
 record EndMarker(boolean commit, int coordinatorEpoch, long timestampMs) {
     private static final short ABORT = 0;
     private static final short COMMIT = 1;
@@ -17,7 +17,8 @@ record EndMarker(boolean commit, int coordinatorEpoch, long timestampMs) {
     private static final int VALUE_BYTES = 6;
     private static final int CONTROL_BYTES_MAX = 1024 * 1024;
 
-    /// @return null when the batch is empty (the cleaner took the marker) or not a marker
+    /// Returns the marker in a batch, or null if the batch is not a marker or the cleaner has
+    /// emptied it.
     static @Nullable EndMarker of(RecordBatchView batch) {
         try (var cursor = new RecordCursor(CONTROL_BYTES_MAX)) {
             if (!cursor.open(batch).next()) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What one append changes in one producer's entry: checked batch by batch on a copy, and taken
-/// over only when the append has succeeded. Source: Kafka 4.3.1 ProducerAppendInfo.
+/// The changes that one append makes to one producer's entry. Batches are validated against a copy,
+/// which is applied only after the append has succeeded. Source: Kafka 4.3.1 ProducerAppendInfo.
 final class ProducerAppend {
     private static final Logger log = LoggerFactory.getLogger(ProducerAppend.class);
 
@@ -31,9 +31,9 @@ final class ProducerAppend {
         return after;
     }
 
-    /// Takes a data batch.
+    /// Validates and applies a data batch.
     ///
-    /// @return null when it is fine
+    /// @return the error, or null if the batch is valid
     @Nullable ProducerRefusal data(RecordBatchView batch) {
         short epoch = batch.producerEpoch();
         long firstOffset = batch.baseOffset();
@@ -45,11 +45,7 @@ final class ProducerAppend {
             refusal =
                     new ProducerRefusal(
                             ErrorCode.INVALID_TXN_STATE,
-                            "producer "
-                                    + after.producerId()
-                                    + " has an open transaction, the batch at "
-                                    + firstOffset
-                                    + " is not part of it");
+                            "producer " + after.producerId() + " has an open transaction, but the batch at offset " + firstOffset + " is not transactional");
         }
         if (refusal != null) {
             return refusal;
@@ -68,11 +64,11 @@ final class ProducerAppend {
         return null;
     }
 
-    /// Takes a transaction's marker.
+    /// Validates and applies a transaction marker.
     ///
-    /// @param transactionVersion of the coordinator's protocol; 0 where it is unknown
-    /// @param completed takes the transaction, if one was open
-    /// @return null when it is fine
+    /// @param transactionVersion the coordinator's transaction version, or 0 if unknown
+    /// @param completed receives the transaction, if one was open
+    /// @return the error, or null if the marker is valid
     @Nullable ProducerRefusal marker(
             RecordBatchView batch,
             EndMarker marker,
@@ -85,14 +81,7 @@ final class ProducerAppend {
             refusal =
                     refuse(
                             ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-                            "coordinator epoch "
-                                    + marker.coordinatorEpoch()
-                                    + " of the marker for producer "
-                                    + after.producerId()
-                                    + " at offset "
-                                    + offset
-                                    + " is older than "
-                                    + after.coordinatorEpoch());
+                            "coordinator epoch " + marker.coordinatorEpoch() + " of the marker for producer " + after.producerId() + " at offset " + offset + " is older than the current coordinator epoch " + after.coordinatorEpoch());
         }
         if (refusal != null) {
             return refusal;
@@ -115,7 +104,7 @@ final class ProducerAppend {
         if (!stale) {
             return null;
         }
-        // A coordinator that lost the answer writes the same marker again.
+        // A coordinator that missed the response writes the same marker again.
         boolean repeatedMarker =
                 transactionVersion >= 2
                         && epoch == current
@@ -125,14 +114,7 @@ final class ProducerAppend {
         }
         return refuse(
                 ErrorCode.INVALID_PRODUCER_EPOCH,
-                "epoch "
-                        + epoch
-                        + " of producer "
-                        + after.producerId()
-                        + " at offset "
-                        + offset
-                        + " is older than "
-                        + current);
+                "epoch " + epoch + " of producer " + after.producerId() + " at offset " + offset + " is stale; the last seen epoch is " + current);
     }
 
     private @Nullable ProducerRefusal checkSequence(short epoch, int sequence, long offset) {
@@ -146,7 +128,8 @@ final class ProducerAppend {
             boolean known = after.epoch() != BatchLayout.NO_PRODUCER_EPOCH;
             return known && sequence != 0 ? outOfOrder(sequence, offset, 0) : null;
         }
-        // Nothing known of this epoch is not a gap: retention may have taken it (KIP-360).
+        // Missing producer state is not a sequence gap, because retention may have removed it
+        // (KIP-360).
         int last = after.lastSequence();
         boolean unknown = before.epoch() == BatchLayout.NO_PRODUCER_EPOCH;
         boolean follows = sequence == last + 1L || (sequence == 0 && last == Integer.MAX_VALUE);
@@ -156,20 +139,13 @@ final class ProducerAppend {
     private ProducerRefusal outOfOrder(int sequence, long offset, int expected) {
         return new ProducerRefusal(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "sequence "
-                        + sequence
-                        + " of producer "
-                        + after.producerId()
-                        + " at offset "
-                        + offset
-                        + ", expected "
-                        + expected);
+                "out of order sequence number " + sequence + " for producer " + after.producerId() + " at offset " + offset + ", expected " + expected);
     }
 
-    /// What the leader took, a follower takes, too.
+    /// Returns the error, or null on a follower, which accepts everything that the leader accepted.
     private @Nullable ProducerRefusal refuse(ErrorCode error, String detail) {
         if (origin == AppendOrigin.REPLICATION) {
-            log.warn("Accepted from the leader: {}", detail);
+            log.warn("Accepting a replicated batch that failed producer state validation: {}", detail);
             return null;
         }
         return new ProducerRefusal(error, detail);

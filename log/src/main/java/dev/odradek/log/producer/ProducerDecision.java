@@ -1,13 +1,13 @@
 package dev.odradek.log.producer;
 
-/// What the producers' state says about an append.
+/// The result of validating an append against the producer state.
 public sealed interface ProducerDecision {
-    /// It may be appended.
+    /// The batches may be appended.
     record Accepted(ProducerUpdate update) implements ProducerDecision {}
 
-    /// It was appended before.
+    /// The batch is a duplicate of one that is already in the log.
     record Duplicate(SequenceRange original) implements ProducerDecision {}
 
-    /// It must not be appended.
+    /// The batches must not be appended.
     record Refused(ProducerRefusal refusal) implements ProducerDecision {}
 }

@@ -3,15 +3,16 @@ package dev.odradek.log.producer;
 import dev.odradek.wire.record.BatchLayout;
 import org.jspecify.annotations.Nullable;
 
-/// What a log knows of one producer. Source: Kafka 4.3.1 ProducerStateEntry.
+/// The state of one producer in a log. Source: Kafka 4.3.1 ProducerStateEntry.
 public final class ProducerEntry {
-    /// Batches whose repetition is recognised. A producer has five in flight, as Kafka keeps them;
-    /// while one of them is on its way again, up to five more come behind it, and if that answer is
-    /// lost it comes once more.
+    /// The number of batches retained for duplicate detection. Kafka retains five, the most that a
+    /// producer has in flight. But while one of them is being retried, up to five more can follow
+    /// it, and it is retried again if that response is lost.
     static final int BATCHES_KEPT = 10;
 
     private final long producerId;
-    // Oldest first; a short array, since most producers of a partition have one or two.
+    // Oldest first. The array starts small, because most producers of a partition have one or two
+    // batches.
     private SequenceRange[] batches;
     private int batchCount;
     private short epoch;
@@ -19,7 +20,7 @@ public final class ProducerEntry {
     private long lastTimestampMs;
     private long transactionFirstOffset;
 
-    /// A producer that has written nothing yet.
+    /// Creates the entry of a producer that has written nothing yet.
     ProducerEntry(long producerId) {
         this(producerId, BatchLayout.NO_PRODUCER_EPOCH, -1, BatchLayout.NO_TIMESTAMP, -1);
     }
@@ -55,32 +56,34 @@ public final class ProducerEntry {
         return producerId;
     }
 
-    /// -1 before the first batch.
+    /// Returns the producer epoch, or -1 before the first batch.
     public short epoch() {
         return epoch;
     }
 
-    /// Of the coordinator that wrote the last marker; -1 when there was none.
+    /// Returns the epoch of the coordinator that wrote the last marker, or -1 before the first
+    /// marker.
     public int coordinatorEpoch() {
         return coordinatorEpoch;
     }
 
-    /// Of the last batch or marker, epoch ms; -1 when there was none.
+    /// Returns the timestamp of the last batch or marker in epoch ms, or -1 before the first.
     public long lastTimestampMs() {
         return lastTimestampMs;
     }
 
-    /// Where the open transaction began; -1 when none is open.
+    /// Returns the first offset of the open transaction, or -1 if no transaction is open.
     public long transactionFirstOffset() {
         return transactionFirstOffset;
     }
 
-    /// Sequence of the last record of this epoch; -1 when there is none.
+    /// Returns the sequence number of the last record in this epoch, or -1 if the epoch has no
+    /// records.
     public int lastSequence() {
         return batchCount == 0 ? BatchLayout.NO_SEQUENCE : newest().lastSequence();
     }
 
-    /// Offset of the last record of this epoch; -1 when there is none.
+    /// Returns the offset of the last record in this epoch, or -1 if the epoch has no records.
     public long lastOffset() {
         return batchCount == 0 ? -1 : newest().lastOffset();
     }
@@ -89,7 +92,7 @@ public final class ProducerEntry {
         return batchCount > 0;
     }
 
-    /// At most [#BATCHES_KEPT].
+    /// Returns the number of retained batches, at most [#BATCHES_KEPT].
     int batchCount() {
         return batchCount;
     }
@@ -107,7 +110,7 @@ public final class ProducerEntry {
         return batches[batchCount - 1];
     }
 
-    /// The batch that has exactly these sequences, among those kept.
+    /// Returns the retained batch with exactly this epoch and sequence range, or null.
     @Nullable SequenceRange duplicateOf(short batchEpoch, int firstSequence, int lastSequence) {
         if (batchEpoch == epoch) {
             for (int i = 0; i < batchCount; i++) {
@@ -133,7 +136,7 @@ public final class ProducerEntry {
         lastTimestampMs = batch.timestampMs();
     }
 
-    /// Puts the batches of an entry of the same epoch before those of this one, which is new.
+    /// Prepends the batches of an earlier entry to this new entry, if both have the same epoch.
     void takeEarlier(ProducerEntry earlier) {
         if (earlier.epoch != epoch) {
             return;

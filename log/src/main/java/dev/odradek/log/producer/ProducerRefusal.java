@@ -2,8 +2,8 @@ package dev.odradek.log.producer;
 
 import dev.odradek.wire.ErrorCode;
 
-/// Why a batch of a producer is not appended.
+/// The reason why a producer's batch is rejected.
 ///
-/// @param error for the client
-/// @param detail for people
+/// @param error the error code for the client
+/// @param detail a human-readable description
 public record ProducerRefusal(ErrorCode error, String detail) {}

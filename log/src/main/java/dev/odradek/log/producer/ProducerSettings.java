@@ -1,8 +1,8 @@
 package dev.odradek.log.producer;
 
-/// The settings about producers that all logs of a node share; they may change while logs are open.
+/// The producer settings shared by all logs of a node. They may be updated dynamically.
 ///
-/// Threads: any thread reads and changes.
+/// Threads: any thread may read and update them.
 public final class ProducerSettings {
     private volatile long expirationMs;
     private volatile boolean verifiesTransactions;
@@ -14,12 +14,12 @@ public final class ProducerSettings {
         this.verifiesTransactions = verifiesTransactions;
     }
 
-    /// Kafka's defaults: one day, verified.
+    /// Returns Kafka's defaults: expiration after one day, and verification enabled.
     public static ProducerSettings defaults() {
         return new ProducerSettings(86_400_000, true);
     }
 
-    /// Holds from the next append, and the next look for idle producers, on.
+    /// Updates the settings, with effect from the next append and the next expiration check.
     public void change(long newExpirationMs, boolean newVerifiesTransactions) {
         expirationMs = newExpirationMs;
         verifiesTransactions = newVerifiesTransactions;

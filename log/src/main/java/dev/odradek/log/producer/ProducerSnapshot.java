@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The content of a `.snapshot` file: all producers as of an offset. Ours has an entry for each of
-/// a producer's last batches, oldest first, so that a batch that is sent again after a crash is
-/// still known; of several entries for one producer Kafka, which writes but the newest, keeps the
-/// last.
+/// The content of a `.snapshot` file: the state of all producers as of an offset. This
+/// implementation writes one entry for each retained batch of a producer, oldest first, so that a
+/// batch retried after a crash is still detected as a duplicate. Kafka writes only the newest
+/// batch, and keeps the last entry when it reads several for one producer.
 ///
 /// ```
 /// version int16 (1) | crc uint32, CRC32C of what follows | count int32 | count times:
@@ -39,7 +39,8 @@ final class ProducerSnapshot {
         for (ProducerEntry entry : entries) {
             for (int i = 0; i < entry.batchCount() - 1; i++) {
                 SequenceRange batch = entry.batch(i);
-                // Kafka leaves out what has expired entry by entry: never the newest alone.
+                // Kafka expires entries individually, so an older entry must not outlive the
+                // newest.
                 put(bytes, entry, batch, Math.min(batch.timestampMs(), entry.lastTimestampMs()));
             }
             put(bytes, entry, entry.newestBatch(), entry.lastTimestampMs());
@@ -63,7 +64,7 @@ final class ProducerSnapshot {
                 .putLong(entry.transactionFirstOffset());
     }
 
-    /// @return null when the bytes are no such snapshot
+    /// Decodes a snapshot, or returns null if the content is corrupt.
     static @Nullable List<ProducerEntry> decode(byte[] content) {
         if (content.length < ENTRIES_AT + Integer.BYTES) {
             return null;

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The producers of one log, its open transactions, and the snapshot files of both. Source: Kafka
+/// The producer state of one log, its open transactions, and their snapshot files. Source: Kafka
 /// 4.3.1 ProducerStateManager.
 ///
-/// Its monitor guards producers, transactions and verifications, and is never held during I/O. Only
+/// The monitor guards producers, transactions and verifications, and is never held during I/O. Only
 /// the holder of the log's write lock changes producers or touches snapshots, so it may read
-/// [#entries] without the monitor. An idle log without producers holds nothing but this object.
+/// [#entries] without the monitor. An idle log without producers allocates nothing but this object.
 public final class ProducerStates {
     private static final Logger log = LoggerFactory.getLogger(ProducerStates.class);
 
@@ -42,14 +42,14 @@ public final class ProducerStates {
     private Path directory;
     private Map<Long, ProducerEntry> producers = Map.of();
     private Map<Long, Verification> verifications = Map.of();
-    // By first offset: those without a marker, and those whose marker is not below the high
-    // watermark yet.
+    // Keyed by first offset: transactions without a marker, and transactions whose marker is not
+    // yet below the high watermark.
     private TreeMap<Long, Long> openTransactions = new TreeMap<>();
     private TreeMap<Long, Long> unreplicatedEnds = new TreeMap<>();
     private final TreeSet<Long> snapshots = new TreeSet<>();
     private long endOffset;
     private long snapshotOffset;
-    // Whether the snapshot of `snapshotOffset`, if there is one, may not be on the device.
+    // Whether the snapshot at `snapshotOffset`, if any, may not be durable.
     private boolean snapshotUnforced;
 
     public ProducerStates(Disk disk, Path directory, ProducerSettings settings) {
@@ -58,12 +58,12 @@ public final class ProducerStates {
         this.settings = settings;
     }
 
-    /// The offset up to which the log was followed.
+    /// Returns the offset up to which the state reflects the log.
     public long endOffset() {
         return endOffset;
     }
 
-    /// The log was followed up to here, whether or not there was anything to learn.
+    /// Records that the state reflects the log up to `offset`, even if no producer changed.
     public synchronized void endOffset(long offset) {
         endOffset = offset;
     }
@@ -76,10 +76,11 @@ public final class ProducerStates {
         return producers.get(producerId);
     }
 
-    /// Looks at what an append would change, and whether it may.
+    /// Validates an append and computes its changes, without applying them.
     ///
-    /// @param records whole batches with their final offsets, in the readable bytes
-    /// @param transactionVersion of the coordinator that wrote a marker; 0 where it is unknown
+    /// @param records complete batches with their final offsets, in the readable bytes
+    /// @param transactionVersion the transaction version of the coordinator that wrote a marker, or
+    ///   0 if unknown
     public synchronized ProducerDecision check(
             ByteBuf records, AppendOrigin origin, VerificationGuard guard, int transactionVersion) {
         var update = new ProducerUpdate();
@@ -113,9 +114,9 @@ public final class ProducerStates {
         return new ProducerDecision.Accepted(update);
     }
 
-    /// Takes over what [#check] has found, once the records are in the log.
+    /// Applies the changes computed by [#check], once the records are in the log.
     ///
-    /// @return the transactions that ended, in order; [#complete] is to follow for each
+    /// @return the transactions that ended, in order; call [#complete] for each
     public synchronized List<CompletedTransaction> apply(ProducerUpdate update) {
         if (!update.appends.isEmpty() && producers.isEmpty()) {
             producers = new HashMap<>();
@@ -133,16 +134,16 @@ public final class ProducerStates {
         return update.completed;
     }
 
-    /// Follows one batch that is in the log already, as recovery and followers do.
+    /// Applies one batch that is already in the log, as during recovery or on a follower.
     ///
-    /// @return the transaction that it ended; [#complete] is to follow
+    /// @return the transaction that the batch ended, for which [#complete] must be called, or null
     public synchronized @Nullable CompletedTransaction replay(RecordBatchView batch) {
         CompletedTransaction completed = null;
         if (batch.hasProducerId()) {
             var update = new ProducerUpdate();
             ProducerRefusal refusal = follow(batch, AppendOrigin.REPLICATION, 0, update);
             if (refusal != null) {
-                log.warn("Read back from the log in {}: {}", directory, refusal.detail());
+                log.warn("Producer state validation failed for a batch replayed from {}: {}", directory, refusal.detail());
             }
             apply(update);
             completed = update.completed.isEmpty() ? null : update.completed.getFirst();
@@ -187,8 +188,9 @@ public final class ProducerStates {
         return refusal;
     }
 
-    /// With the newer protocol the next transaction may be in verification when the marker of the
-    /// last one arrives. That is decided after the write, during which a verification can begin.
+    /// Clears the producer's verification state, unless it belongs to the next transaction: with
+    /// transaction version 2, that one may already be in verification when the previous marker
+    /// arrives. This is decided after the write, because a verification can start during it.
     private void endVerification(TransactionalBatch batch) {
         Verification verification = verifications.get(batch.producerId());
         boolean isOfNextTransaction =
@@ -215,7 +217,7 @@ public final class ProducerStates {
         }
         if (settings.verifiesTransactions() && !batch.isControl()) {
             Verification verification = verifications.get(batch.producerId());
-            @SuppressWarnings("ReferenceEquality") // guards are compared by identity: see its doc
+            @SuppressWarnings("ReferenceEquality") // Guards are compared by identity.
             boolean verified = verification != null && verification.guard == guard;
             if (!verified) {
                 return new ProducerRefusal(
@@ -232,12 +234,7 @@ public final class ProducerStates {
                 ? null
                 : new ProducerRefusal(
                         ErrorCode.INVALID_PRODUCER_EPOCH,
-                        "epoch "
-                                + epoch
-                                + " of producer "
-                                + producerId
-                                + " is older than "
-                                + known.epoch());
+                        "epoch " + epoch + " of producer " + producerId + " is stale; the last seen epoch is " + known.epoch());
     }
 
     public synchronized boolean hasOpenTransaction(long producerId, short epoch) {
@@ -245,11 +242,11 @@ public final class ProducerStates {
         return known != null && known.transactionFirstOffset() >= 0 && known.epoch() == epoch;
     }
 
-    /// Begins the verification of a transaction.
+    /// Starts the verification of a transaction.
     ///
-    /// @param sequence of the first record to come
-    /// @param epochBumps whether the producer's epoch rises with every transaction (KIP-890)
-    /// @param nowMs wall clock
+    /// @param sequence the sequence number of the first record to be appended
+    /// @param epochBumps whether the producer epoch is bumped with every transaction (KIP-890)
+    /// @param nowMs wall-clock time
     public synchronized VerificationStart startVerification(
             long producerId, short epoch, int sequence, boolean epochBumps, long nowMs) {
         ProducerRefusal replaced = refusalOfReplaced(producerId, epoch);
@@ -269,7 +266,7 @@ public final class ProducerStates {
         return new VerificationStart.Asked(verification.guard);
     }
 
-    /// Up to where everything will be decided once `completed` is.
+    /// Returns the last stable offset that results from completing `completed`.
     public long lastStableOffset(CompletedTransaction completed) {
         for (Map.Entry<Long, Long> open : openTransactions.entrySet()) {
             if (open.getValue() != completed.producerId()) {
@@ -279,8 +276,8 @@ public final class ProducerStates {
         return completed.lastOffset() + 1;
     }
 
-    /// The transaction is no longer open; it is decided for readers once the high watermark passes
-    /// its marker.
+    /// Marks the transaction as no longer open. Readers see it as decided once the high watermark
+    /// passes its marker.
     public synchronized void complete(CompletedTransaction completed) {
         Long removed = openTransactions.remove(completed.firstOffset());
         Invariant.check(removed != null, "%s was not open in %s", completed, directory);
@@ -293,8 +290,8 @@ public final class ProducerStates {
         }
     }
 
-    /// Where the first transaction begins that readers of committed data must wait for; -1 when
-    /// there is none.
+    /// Returns the first offset of the earliest transaction that `read_committed` consumers must
+    /// wait for, or -1 if no transaction is undecided.
     public synchronized long firstUnstableOffset() {
         long first = Long.MAX_VALUE;
         if (!openTransactions.isEmpty()) {
@@ -306,8 +303,8 @@ public final class ProducerStates {
         return first == Long.MAX_VALUE ? -1 : first;
     }
 
-    /// When the producer wrote last whose transaction is open for the longest time, epoch ms; -1
-    /// when none is open.
+    /// Returns the last write time, in epoch ms, of the producer with the oldest open transaction,
+    /// or -1 if no transaction is open.
     public long oldestTransactionMs() {
         if (openTransactions.isEmpty()) {
             return -1;
@@ -317,9 +314,9 @@ public final class ProducerStates {
         return producer == null ? -1 : producer.lastTimestampMs();
     }
 
-    /// Forgets producers that were idle for too long and have no transaction open.
+    /// Removes the producers that have been idle for too long and have no open transaction.
     ///
-    /// @param nowMs wall clock, as their timestamps are
+    /// @param nowMs wall-clock time, like the producers' timestamps
     public synchronized void expire(long nowMs) {
         if (!producers.isEmpty()) {
             producers.values().removeIf(entry -> isExpired(entry, nowMs));
@@ -336,9 +333,9 @@ public final class ProducerStates {
                 && nowMs - entry.lastTimestampMs() >= settings.expirationMs();
     }
 
-    // --- snapshots -------------------------------------------------------------------------------
+    // --- Snapshots -------------------------------------------------------------------------------
 
-    /// Tells which snapshot files there are.
+    /// Sets the offsets of the snapshot files on disk.
     public void foundSnapshots(Collection<Long> offsets) {
         snapshots.clear();
         snapshots.addAll(offsets);
@@ -348,8 +345,9 @@ public final class ProducerStates {
         return !snapshots.isEmpty();
     }
 
-    /// Starts over from the newest sound snapshot of `[logStartOffset, offset]`, or from nothing;
-    /// other snapshots are deleted. The batches from [#endOffset] on are to be [#replay]ed.
+    /// Resets the state to the latest valid snapshot in `(logStartOffset, offset]`, or to empty.
+    /// Snapshots outside that range and corrupt ones are deleted. The caller must then [#replay]
+    /// the batches from [#endOffset] on.
     public void reload(long logStartOffset, long offset, long nowMs) throws IOException {
         for (long snapshot : List.copyOf(snapshots)) {
             if (snapshot > offset || snapshot <= logStartOffset) {
@@ -368,17 +366,17 @@ public final class ProducerStates {
                 snapshotUnforced = true;
                 return;
             }
-            log.warn("Deleted the corrupt producer snapshot {}", file);
+            log.warn("Deleting corrupt producer state snapshot {}", file);
             deleteSnapshot(newest);
         }
         endOffset = logStartOffset;
         snapshotOffset = logStartOffset;
     }
 
-    /// Starts over from what a clean stop has left.
+    /// Restores the state from a clean shutdown.
     ///
-    /// @param content as in a snapshot file; null where that of `offset` is to be read
-    /// @return false when that is not what it should be
+    /// @param content the state in snapshot format, or null to read the snapshot file at `offset`
+    /// @return false if the content is corrupt
     public boolean resume(byte @Nullable [] content, long offset, long nowMs) throws IOException {
         byte[] bytes = content;
         if (bytes == null) {
@@ -395,8 +393,8 @@ public final class ProducerStates {
         return true;
     }
 
-    /// Takes over all that is known of the same records, in another directory; the next snapshot
-    /// says it.
+    /// Copies the state of a log with the same records in another directory. The next snapshot
+    /// persists it.
     public void takeOver(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {
@@ -409,7 +407,7 @@ public final class ProducerStates {
         }
     }
 
-    /// Takes over the verifications alone, which can still begin after [#takeOver].
+    /// Copies only the verifications, which can still start after [#takeOver].
     public void takeOverVerifications(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {
@@ -421,9 +419,10 @@ public final class ProducerStates {
         }
     }
 
-    /// What [#resume] makes these producers from.
+    /// Returns the state in the form that [#resume] accepts.
     ///
-    /// @return null where there are so many that they are read from the snapshot at [#endOffset]
+    /// @return null if there are so many producers that they should be read from the snapshot at
+    ///   [#endOffset]
     public byte @Nullable [] summary() {
         if (producers.isEmpty()) {
             return new byte[0];
@@ -433,7 +432,7 @@ public final class ProducerStates {
                 : ProducerSnapshot.encode(producers.values());
     }
 
-    /// Offsets of the snapshot files.
+    /// Returns the offsets of the snapshot files.
     public List<Long> snapshots() {
         return List.copyOf(snapshots);
     }
@@ -458,7 +457,7 @@ public final class ProducerStates {
         unreplicatedEnds = new TreeMap<>();
     }
 
-    /// Forgets everything; the log is empty and starts at `offset`.
+    /// Clears all state and snapshots, for an empty log that starts at `offset`.
     public void restartAt(long offset) throws IOException {
         clear();
         for (long snapshot : List.copyOf(snapshots)) {
@@ -468,16 +467,16 @@ public final class ProducerStates {
         snapshotOffset = offset;
     }
 
-    /// The log now starts at `offset`.
+    /// Updates the state for a new log start offset.
     public synchronized void logStartOffset(long offset) {
         highWatermark(offset);
         endOffset = Math.max(endOffset, offset);
     }
 
-    /// Writes a snapshot as of [#endOffset], unless there is one.
+    /// Writes a snapshot as of [#endOffset], unless one exists.
     ///
-    /// @param durably whether it must be on the device when this returns
-    /// @return the file; null when there was nothing to write
+    /// @param durably whether to sync the file before returning
+    /// @return the file, or null if there was nothing to write
     public @Nullable Path snapshot(boolean durably) throws IOException {
         if (endOffset <= snapshotOffset) {
             return null;
@@ -497,8 +496,8 @@ public final class ProducerStates {
         return file;
     }
 
-    /// Writes the snapshot that a clean stop leaves, or forces the one that there is: as
-    /// [#snapshot], but none where there is nothing to say and never was.
+    /// Writes the snapshot for a clean shutdown, or syncs the existing one. Unlike [#snapshot],
+    /// writes nothing for a log without producers and snapshots.
     public @Nullable Path snapshotAtEnd(boolean durably) throws IOException {
         if (lacksSnapshot()) {
             return snapshot(durably);
@@ -512,7 +511,7 @@ public final class ProducerStates {
         return file;
     }
 
-    /// Whether a durable [#snapshotAtEnd] has something to write or to force.
+    /// Whether a durable [#snapshotAtEnd] has anything to write or sync.
     public boolean isSnapshotDue() {
         return lacksSnapshot() || hasUnforcedSnapshot();
     }
@@ -525,13 +524,13 @@ public final class ProducerStates {
         return snapshotUnforced && snapshots.contains(snapshotOffset);
     }
 
-    /// Everything that was written is on the device.
+    /// Records that all written snapshots are durable.
     public void snapshotForced() {
         snapshotUnforced = false;
     }
 
-    /// Keeps the snapshots that begin a segment, and of the others the newest if it is behind all
-    /// segments.
+    /// Deletes the snapshots that do not match a segment's base offset, except for the latest one
+    /// if it is above all base offsets.
     public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets) throws IOException {
         var bases = new HashSet<>(segmentBaseOffsets);
         long lastBase = segmentBaseOffsets.stream().mapToLong(Long::longValue).max().orElse(-1);
@@ -548,9 +547,9 @@ public final class ProducerStates {
         }
     }
 
-    /// Renames the snapshot at a deleted segment's beginning to what waits for deletion.
+    /// Adds the `.deleted` suffix to the snapshot at the base offset of a deleted segment.
     ///
-    /// @return whether there was one; the caller deletes the renamed file later
+    /// @return whether the snapshot existed; the caller deletes the renamed file later
     public boolean markSnapshotDeleted(long offset) throws IOException {
         if (!snapshots.remove(offset)) {
             return false;
@@ -566,7 +565,7 @@ public final class ProducerStates {
         return true;
     }
 
-    /// Deletes the snapshots of what is no longer in the log.
+    /// Deletes the snapshots above `offset`.
     public void deleteSnapshotsAfter(long offset) throws IOException {
         for (long snapshot : List.copyOf(snapshots.tailSet(offset, false))) {
             deleteSnapshot(snapshot);

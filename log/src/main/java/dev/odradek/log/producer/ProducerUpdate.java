@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What an append changes in the producers, kept apart until the append has succeeded.
+/// The changes that an append makes to the producer state, held back until the append has
+/// succeeded.
 public final class ProducerUpdate {
     final Map<Long, ProducerAppend> appends = new HashMap<>(2);
     final List<CompletedTransaction> completed = new ArrayList<>(1);
@@ -16,7 +17,7 @@ public final class ProducerUpdate {
 
     ProducerUpdate() {}
 
-    /// How many transactions it ends by aborting them.
+    /// Returns the number of transactions that the append aborts.
     public int abortedCount() {
         int count = 0;
         for (CompletedTransaction transaction : completed) {

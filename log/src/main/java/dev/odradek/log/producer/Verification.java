@@ -1,6 +1,6 @@
 package dev.odradek.log.producer;
 
-/// A transaction's verification under way. Source: Kafka 4.3.1 VerificationStateEntry.
+/// A transaction verification in progress. Source: Kafka 4.3.1 VerificationStateEntry.
 final class Verification {
     final VerificationGuard guard = new VerificationGuard();
     final long startedMs;
@@ -15,7 +15,8 @@ final class Verification {
         this.epochBumps = epochBumps;
     }
 
-    /// A retry may begin with an earlier batch than the one that came first.
+    /// Tracks the lowest sequence number, because a retry may start with an earlier batch than the
+    /// one that arrived first.
     void seen(int sequence, short batchEpoch) {
         if (batchEpoch > epoch) {
             epoch = batchEpoch;

@@ -1,8 +1,9 @@
 package dev.odradek.log.producer;
 
-/// Proof that the transaction coordinator was asked about a transaction on this partition; made by
-/// [ProducerStates#startVerification] before it is asked, shown with the first append. Compared by
-/// identity, so that the answer to an old question opens nothing. Source: KIP-890.
+/// A token that ties an append to a verification with the transaction coordinator.
+/// [ProducerStates#startVerification] creates it before the request is sent, and the first append
+/// presents it. Compared by identity, so that the response to an earlier verification cannot
+/// authorize an append. Source: KIP-890.
 public final class VerificationGuard {
     /// No verification.
     public static final VerificationGuard NONE = new VerificationGuard();

@@ -1,19 +1,19 @@
 package dev.odradek.log.producer;
 
-/// What a log says when a transaction on it is to be verified. Source: Kafka 4.3.1
+/// The result of starting a transaction verification on a log. Source: Kafka 4.3.1
 /// UnifiedLog.maybeStartTransactionVerification.
 public sealed interface VerificationStart {
-    /// What the append shows.
+    /// Returns the guard to pass to the append.
     default VerificationGuard guard() {
         return VerificationGuard.NONE;
     }
 
-    /// The transaction is known to be open here: nobody has to be asked.
+    /// The transaction is already open in this log, so no verification is needed.
     record NotNeeded() implements VerificationStart {}
 
-    /// The coordinator is to be asked, and the guard shown with the append.
+    /// The caller must verify with the coordinator and pass the guard to the append.
     record Asked(VerificationGuard guard) implements VerificationStart {}
 
-    /// The producer was replaced by one of a later epoch.
+    /// The producer has been fenced by a later epoch.
     record Refused(ProducerRefusal refusal) implements VerificationStart {}
 }

@@ -1,7 +1,7 @@
-/// What a log knows of idempotent and transactional producers: the last ten batches, epochs, open
-/// transactions, and the .snapshot files that spare a replay of the log.
+/// The state of idempotent and transactional producers in a log: their last ten batches, epochs and
+/// open transactions, and the `.snapshot` files that avoid a full replay of the log.
 ///
-/// Threads: owned by the log's lock.
+/// Threads: guarded by the log's lock.
 @NullMarked
 package dev.odradek.log.producer;
 

@@ -15,19 +15,19 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings a partition's directory into order after a stop at any moment: deletions and swaps that
-/// were begun are finished or undone.
+/// Cleans up a partition directory after a shutdown or crash at any point, by completing or rolling
+/// back interrupted deletions and swaps.
 ///
-/// | found | meaning | done |
+/// | file | meaning | action |
 /// | --- | --- | --- |
-/// | `.deleted` | was about to go | deleted |
-/// | `.cleaned` | the cleaner was at work | deleted, and before it the `.swap`s at or behind it: they were not complete |
-/// | `.swap` | the cleaner had finished | what it replaces is deleted, then it is renamed |
-/// | an index without a segment | the segment's deletion was half done | deleted |
+/// | `.deleted` | awaiting deletion | delete it |
+/// | `.cleaned` | cleaning was in progress | delete the incomplete `.swap` files at or above its offset, then the file |
+/// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
+/// | index without a segment | a deletion was interrupted | delete it |
 ///
-/// What one step needs of the one before is on the device by then, so that this may be cut short at
-/// any moment, too: `.cleaned` files keep incomplete `.swap`s from being taken for complete ones,
-/// and what a `.swap` replaces must not come back beside it.
+/// Each step is durable before the next one depends on it, so this cleanup can also be interrupted
+/// at any point: the `.cleaned` files keep incomplete `.swap` files from being mistaken for
+/// complete ones, and replaced segments must not reappear next to their replacement.
 ///
 /// Source: Kafka 4.3.1 LogLoader.
 final class LeftoverFiles {
@@ -41,10 +41,10 @@ final class LeftoverFiles {
         this.directory = directory;
     }
 
-    /// What is there once there is order.
+    /// The files that remain after the cleanup.
     ///
-    /// @param segments base offsets
-    /// @param snapshots offsets
+    /// @param segments the base offsets of the segments
+    /// @param snapshots the offsets of the producer state snapshots
     record Ordered(TreeSet<Long> segments, TreeSet<Long> snapshots) {}
 
     Ordered putInOrder() throws IOException {
@@ -85,7 +85,7 @@ final class LeftoverFiles {
             disk.syncDirectory(directory);
         }
         for (Name swap : swaps) {
-            log.info("Finished the replacement of {}", path(swap));
+            log.info("Completing the interrupted swap of {}", path(swap));
             disk.rename(path(swap), SegmentFiles.path(directory, swap.offset(), swap.kind()));
         }
         if (!swaps.isEmpty()) {
@@ -112,14 +112,14 @@ final class LeftoverFiles {
                             && name.kind() != Kind.PRODUCER_SNAPSHOT
                             && name.suffix() == Suffix.NONE;
             if (index && !segments.contains(name.offset())) {
-                log.warn("Deleted {}, an index without a segment", path(name));
+                log.warn("Deleting orphaned index file {}, which has no segment", path(name));
                 delete(name);
             }
         }
         return new Ordered(segments, snapshots);
     }
 
-    /// Deletes the segments whose records the swap file holds.
+    /// Deletes the segments that the swap file replaces.
     private void deleteReplaced(Name swap) throws IOException {
         long nextOffset = swap.offset() + 1;
         try (DiskFile file = disk.open(path(swap), Disk.Access.READ)) {

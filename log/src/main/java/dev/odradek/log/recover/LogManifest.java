@@ -27,16 +27,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `.odradek-manifest` in a log directory: what every log in it held at the clean stop, so that the
-/// next start opens none of them. Kafka does not look at the file.
+/// The file `.odradek-manifest` in a log directory. It summarizes every log at a clean shutdown, so
+/// that the next startup does not have to open their files. Kafka ignores the file.
 ///
-/// It is bound to the mark of that stop, `.kafka_cleanshutdown`, by inode, time and content. Where
-/// that mark is another, since Kafka ran in between or the directory was copied, it says nothing;
-/// and nothing of a log whose directory or segments have changed.
+/// The manifest is bound to that shutdown's `.kafka_cleanshutdown` marker by inode, modification
+/// time and content. It is ignored if the marker differs, because Kafka ran in between or the
+/// directory was copied. The summary of a log whose directory or segments have changed is ignored
+/// too.
 ///
 /// ```
-/// magic int64 | the mark: inode, modified ns, size int64, content | topics int32, names
-///   | logs int32, each a [LogSummary] | crc uint32, CRC32C of all before
+/// magic int64 | the marker: inode, modified ns, size int64, content | topics int32, names
+///   | logs int32, each a [LogSummary] | crc uint32, CRC32C of all preceding bytes
 /// ```
 public final class LogManifest {
     private static final Logger log = LoggerFactory.getLogger(LogManifest.class);
@@ -47,12 +48,12 @@ public final class LogManifest {
 
     private LogManifest() {}
 
-    // --- writing ---------------------------------------------------------------------------------
+    // --- Writing ---------------------------------------------------------------------------------
 
-    /// Leaves the mark of a clean stop and, before it, the manifest that goes with it. Where that
-    /// cannot be written the stop is clean all the same.
+    /// Writes the manifest and then the matching clean-shutdown marker. The shutdown is still clean
+    /// if the manifest cannot be written.
     ///
-    /// @param brokerEpoch -1 when the broker never registered
+    /// @param brokerEpoch -1 if the broker never registered
     public static void writeWithMark(
             Disk disk, Path logDirectory, long brokerEpoch, Collection<LogSummary> logs)
             throws IOException {
@@ -62,10 +63,7 @@ public final class LogManifest {
             disk.writeAtomically(logDirectory.resolve(FILE_NAME), encode(mark, content, logs));
         } catch (IOException e) {
             log.warn(
-                    "The next start opens every log in {}, since its manifest cannot be written:"
-                            + " {}",
-                    logDirectory,
-                    e.toString());
+                    "Failed to write the manifest of {}; the next startup will load every log" + " from its files: {}", logDirectory, e.toString());
             delete(disk, logDirectory);
         }
         CleanShutdownMarker.commit(disk, logDirectory);
@@ -143,11 +141,12 @@ public final class LogManifest {
         out.write(bytes);
     }
 
-    // --- reading ---------------------------------------------------------------------------------
+    // --- Reading ---------------------------------------------------------------------------------
 
-    /// Reads what a clean stop has left. To be called before the mark of that stop is deleted.
+    /// Reads the manifest of the last clean shutdown. Must be called before the clean-shutdown
+    /// marker is deleted.
     ///
-    /// @return empty where there is nothing, or nothing that goes with the mark that is there
+    /// @return an empty map if the manifest is missing, is corrupt or does not match the marker
     public static Map<TopicPartition, LogSummary> read(Disk disk, Path logDirectory)
             throws IOException {
         Path file = logDirectory.resolve(FILE_NAME);
@@ -157,7 +156,7 @@ public final class LogManifest {
         }
         byte[] bytes = disk.read(file);
         if (!isWhole(bytes)) {
-            log.warn("{} is damaged and passed over", file);
+            log.warn("Ignoring corrupt manifest {}; loading every log from its files", file);
             return Map.of();
         }
         var in = new DataInputStream(new ByteArrayInputStream(bytes));
@@ -167,7 +166,7 @@ public final class LogManifest {
                         && java.util.Arrays.equals(
                                 readBytes(in), CleanShutdownMarker.content(disk, logDirectory));
         if (!isOfThisStop) {
-            log.info("{} is of another stop and passed over: every log is opened", file);
+            log.info("Ignoring manifest {}, which belongs to a different shutdown; loading every" + " log from its files", file);
             return Map.of();
         }
         return readLogs(in);
@@ -246,8 +245,8 @@ public final class LogManifest {
         return size == NO_PRODUCERS ? null : in.readNBytes(size);
     }
 
-    /// Deletes the manifest: from now on the directory changes. Durable with what becomes so of the
-    /// directory next.
+    /// Deletes the manifest before the directory is modified. The deletion becomes durable with the
+    /// next directory sync.
     public static void delete(Disk disk, Path logDirectory) throws IOException {
         disk.delete(logDirectory.resolve(FILE_NAME));
     }

@@ -30,22 +30,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a partition's directory.
+/// Opens and recovers a partition directory.
 ///
-/// After a clean stop everything is taken as it is; only a missing or impossible index is built
-/// again. After any other stop the segment that holds the recovery point and all behind it are read
-/// from their first byte, every CRC is checked, their indexes, the producers and the leader epochs
-/// are built again on the way, and the log is cut at the first byte that cannot be right. Below the
-/// recovery point nothing is cut: a batch there that cannot be read is reported.
+/// After a clean shutdown all files are trusted, and only missing or invalid indexes are rebuilt.
+/// After an unclean shutdown, the segment that contains the recovery point and all later segments
+/// are scanned from their first byte. Every CRC is verified; the indexes, producer state and leader
+/// epochs are rebuilt; and the log is truncated at the first invalid byte. Earlier segments are not
+/// truncated: an unreadable batch there is only reported.
 ///
-/// Where the process died and the kernel did not, only the last segment is read again, and of its
-/// batches only the headers, but for the tail: see [Trust#PAGE_CACHE]. The leader epochs are read
-/// from all batch headers after the recovery point, since only a flush writes their file.
+/// If only the process crashed and the kernel kept running, only the last segment is scanned, and
+/// only its batch headers except at the tail; see [Trust#PAGE_CACHE]. The leader epochs are read
+/// from all batch headers after the recovery point, because only a flush writes their checkpoint.
 ///
 /// Source: Kafka 4.3.1 LogLoader, LogSegment.recover.
 public final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
-    // Longer than what one append writes by default.
+    // Larger than a single append under the default settings.
     private static final int TAIL_BYTES = 4 * 1024 * 1024;
 
     private final RecoveryRequest request;
@@ -57,11 +57,11 @@ public final class LogRecovery {
     private LeaderEpochs epochs = LeaderEpochs.EMPTY;
     private LeaderEpochs epochsOnDisk = LeaderEpochs.EMPTY;
     private @Nullable Segment lastScanned;
-    // Of a last segment that was taken as it is; -1 when it was not.
+    // The end offset of the last segment if that segment was trusted, otherwise -1.
     private long trustedEndOffset = -1;
     private boolean foundHoles;
     private boolean isDiskFull;
-    // Whether every batch from the one at hand to the log's end is looked at.
+    // Whether every batch from the current one to the end of the log is scanned.
     private boolean readsToTheEnd;
     private long scannedBytes;
     private long cutBytes;
@@ -78,7 +78,7 @@ public final class LogRecovery {
         return new LogRecovery(request).run();
     }
 
-    /// A log whose directory was just made: nothing in it is to be looked at.
+    /// Returns the empty log of a newly created directory, without reading it.
     public static RecoveredLog fresh(RecoveryRequest request) {
         var recovery = new LogRecovery(request);
         Segment empty = recovery.newSegment(0);
@@ -130,10 +130,7 @@ public final class LogRecovery {
         } else if (endOffset < request.logStartOffset()) {
             request.beforeRepair().onRepair();
             log.warn(
-                    "{} ends at offset {}, before its start {}: its segments are deleted",
-                    directory,
-                    endOffset,
-                    request.logStartOffset());
+                    "Deleting all segments of {} because its log end offset {} is below its log" + " start offset {}", directory, endOffset, request.logStartOffset());
             endOffset = startOver(request.logStartOffset());
         }
         long startOffset = Math.max(request.logStartOffset(), segments.getFirst().baseOffset());
@@ -149,13 +146,14 @@ public final class LogRecovery {
                         : Math.min(request.recoveryPoint(), endOffset);
         boolean rooted = trust == Trust.CLEAN_STOP;
         if (trust == Trust.FLUSHED && scanned && recoveryPoint < endOffset) {
-            // What is served from now on must not be gone after the next crash.
+            // Records that are served from now on must survive the next crash.
             PartitionMetadata.force(disk, directory, request.mayHideRefused());
             forceFrom(recoveryPoint);
             recoveryPoint = endOffset;
             rooted = true;
         } else if (scanned && recoveryPoint >= endOffset) {
-            // Nor must a truncation that was under way, or a snapshot of what it took, come back.
+            // An interrupted truncation must be durable too, so that neither the removed records
+            // nor their snapshot can reappear.
             force(segments.getLast(), endOffset, Segment::forceRecords);
             disk.syncDirectory(directory);
         }
@@ -183,7 +181,8 @@ public final class LogRecovery {
                 request.nowMs());
     }
 
-    /// @return which of the segments is the first to be read again; their number for none
+    /// Returns the index of the first segment to scan, or the number of segments if all are
+    /// trusted.
     private int untrustedFrom(List<Segment> found) {
         if (trust == Trust.CLEAN_STOP) {
             return found.size();
@@ -193,7 +192,7 @@ public final class LogRecovery {
         }
         int first = 0;
         for (int i = 0; i < found.size(); i++) {
-            // What lies before the log's start is nobody's loss.
+            // Segments below the log start offset need no recovery.
             if (found.get(i).baseOffset()
                     <= Math.max(request.recoveryPoint(), request.logStartOffset())) {
                 first = i;
@@ -202,10 +201,11 @@ public final class LogRecovery {
         return first;
     }
 
-    /// Where the file of the leader epochs is lost, the last records tell the latest one: without
-    /// it a follower could not find out where its log and its leader's have parted.
+    /// Returns the index of the last segment with records. If the leader epoch checkpoint is lost,
+    /// those records supply the latest epoch, without which a follower could not find where its log
+    /// diverges from the leader's.
     ///
-    /// @return the number of segments when none has records
+    /// @return the number of segments if all are empty
     private int lastWithRecords(List<Segment> found) throws IOException {
         for (int i = found.size() - 1; i >= 0; i--) {
             if (disk.sizeBytes(found.get(i).logFile()) > 0) {
@@ -215,10 +215,10 @@ public final class LogRecovery {
         return found.size();
     }
 
-    /// Whether the batches between a segment and the next one are gone. A power cut may take whole
-    /// batches off an earlier file and leave a later one; what follows such a hole was never the
-    /// log's next record. Compaction leaves holes, too: where there is any sign of it, or the hole
-    /// is wider than a segment, none counts.
+    /// Whether batches are missing between a segment and the next. A power failure can lose whole
+    /// batches at the end of one file yet keep a later file, whose records then do not continue the
+    /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction or
+    /// it is wider than a segment can be.
     private boolean lacksItsEnd(Segment segment, Segment next) {
         if (request.compacted()
                 || foundHoles
@@ -227,10 +227,7 @@ public final class LogRecovery {
             return false;
         }
         log.error(
-                "{} ends at offset {}, the next segment begins at {}: the log is cut there",
-                segment.logFile(),
-                producers.endOffset(),
-                next.baseOffset());
+                "Segment {} ends at offset {}, but the next segment starts at {}; truncating" + " the log at the gap", segment.logFile(), producers.endOffset(), next.baseOffset());
         return true;
     }
 
@@ -242,20 +239,20 @@ public final class LogRecovery {
                 trustedEndOffset = segment.readNextOffset();
             }
         } catch (CorruptIndexException | NoSuchFileException e) {
-            log.warn("Building the indexes of {} again: {}", segment.logFile(), e.getMessage());
-            // Behind the last batch of the last segment others will be written: nothing may stay
-            // there.
+            log.warn("Found a missing or corrupt index for segment {}, rebuilding index files:" + " {}", segment.logFile(), e.getMessage());
+            // New batches are appended to the last segment, so no invalid bytes may remain at its
+            // end.
             scan(segment, last, last);
             segment.indexes().write();
         }
     }
 
-    /// Reads a segment from its first byte and builds its indexes, the producers and the leader
-    /// epochs from what is sound.
+    /// Scans a segment from its first byte, and rebuilds its indexes, the producer state and the
+    /// leader epochs from the valid batches.
     ///
-    /// @param cuts whether the file is cut behind the last sound batch
-    /// @param last whether it is the last segment, which no start after a crash trusts
-    /// @return bytes behind the last sound batch
+    /// @param cuts whether to truncate the file after the last valid batch
+    /// @param last whether this is the last segment, which is never trusted after a crash
+    /// @return the number of bytes after the last valid batch
     private long scan(Segment segment, boolean cuts, boolean last) throws IOException {
         request.beforeRepair().onRepair();
         followTo(segment.baseOffset());
@@ -289,30 +286,15 @@ public final class LogRecovery {
                 long position = segment.sizeBytes();
                 if (producers.endOffset() < request.recoveryPoint()) {
                     log.error(
-                            "{} is damaged at byte {} ({}), offset {}, which had been on the device"
-                                    + " up to offset {}: cut there",
-                            segment.logFile(),
-                            position,
-                            verdict,
-                            producers.endOffset(),
-                            request.recoveryPoint());
+                            "Segment {} is corrupt at byte {} ({}), offset {}, below the" + " recovery point {}; truncating the log there, which" + " loses flushed records", segment.logFile(), position, verdict, producers.endOffset(), request.recoveryPoint());
                 } else {
                     log.info(
-                            "Cut {} bytes off {} at byte {} ({}), offset {}",
-                            unsound,
-                            segment.logFile(),
-                            position,
-                            verdict,
-                            producers.endOffset());
+                            "Truncating {} invalid bytes from segment {} at byte {} ({})," + " offset {}", unsound, segment.logFile(), position, verdict, producers.endOffset());
                 }
                 SegmentRecovery.cutUnindexed(segment);
             } else {
                 log.error(
-                        "{} is damaged at byte {} ({}): {} bytes of it cannot be served",
-                        segment.logFile(),
-                        segment.sizeBytes(),
-                        verdict,
-                        unsound);
+                        "Segment {} is corrupt at byte {} ({}); its last {} bytes cannot be" + " served", segment.logFile(), segment.sizeBytes(), verdict, unsound);
             }
         }
         if (!last) {
@@ -321,7 +303,9 @@ public final class LogRecovery {
         return unsound;
     }
 
-    /// @param soundUntil position before which the batches are what was written
+    /// Indexes the valid batches, and returns the reason why the scan stopped.
+    ///
+    /// @param soundUntil the position before which batches are trusted without a CRC check
     private String index(Segment segment, BatchFileScan scan, int soundUntil) throws IOException {
         long previousOffset = segment.baseOffset() - 1;
         while (scan.nextPosition() < soundUntil ? nextSound(scan) : scan.nextWhole()) {
@@ -348,7 +332,8 @@ public final class LogRecovery {
         return scan.end().toString();
     }
 
-    /// A full disk does not stop the recovery: the entries then stay in the heap.
+    /// Writes the pending index blocks. A full disk does not stop recovery: the entries then stay
+    /// on the heap.
     private void writeIndexBlocks(Segment segment) throws IOException {
         if (isDiskFull) {
             return;
@@ -360,7 +345,7 @@ public final class LogRecovery {
                 throw e;
             }
             isDiskFull = true;
-            log.warn("The indexes of {} stay in memory: {}", segment.logFile(), e.toString());
+            log.warn("Failed to write the indexes of {} because the disk is full, keeping them" + " in memory: {}", segment.logFile(), e.toString());
         }
     }
 
@@ -416,14 +401,14 @@ public final class LogRecovery {
         }
     }
 
-    /// Brings the producers to what they were at `offset`.
+    /// Rebuilds the producer state as of `offset`.
     private void followTo(long offset) throws IOException {
         boolean nothing = offset == 0 && !producers.hasSnapshots();
         boolean there = !segments.isEmpty() && segments.getLast().equals(lastScanned);
         if (nothing || there) {
             return;
         }
-        // One before the first segment says nothing of what came between.
+        // A snapshot from before the first segment does not cover the records in between.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
         producers.reload(Math.max(request.logStartOffset(), first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(request.handles(), producers);
@@ -456,7 +441,7 @@ public final class LogRecovery {
 
     private void dropSegments(List<Segment> dropped) throws IOException {
         for (Segment segment : dropped) {
-            log.info("Deleted {}, which is behind the end of the log", segment.logFile());
+            log.info("Deleting segment {}, which is beyond the end of the recovered log", segment.logFile());
             segment.retire();
             segment.file().forgetHandles();
             for (Kind kind : Kind.values()) {
@@ -474,7 +459,7 @@ public final class LogRecovery {
         try {
             epochsOnDisk = LeaderEpochs.of(EpochCheckpoint.read(disk, directory));
         } catch (CorruptCheckpointException e) {
-            log.warn("Leader epochs are read from the batches instead: {}", e.getMessage());
+            log.warn("Rebuilding the leader epochs from the log because their checkpoint is" + " corrupt: {}", e.getMessage());
         }
         epochs = epochsOnDisk;
     }
@@ -490,7 +475,7 @@ public final class LogRecovery {
             throws IOException {
         boolean neverHadSnapshots = trust == Trust.CLEAN_STOP && !producers.hasSnapshots();
         if (neverHadSnapshots) {
-            // A clean stop leaves a snapshot unless there was nothing to put into it.
+            // A clean shutdown leaves a snapshot unless there was no producer state.
             producers.endOffset(endOffset);
         } else {
             followTo(endOffset);
@@ -508,7 +493,7 @@ public final class LogRecovery {
         void on(Segment segment) throws IOException;
     }
 
-    /// @param offset from which on the segment may hold what is not durable
+    /// @param offset the first offset that may not be durable
     private void force(Segment segment, long offset, Force force) throws IOException {
         if (!request.mayHideRefused()) {
             try {
@@ -516,9 +501,7 @@ public final class LogRecovery {
                 return;
             } catch (SyncFailedException e) {
                 log.warn(
-                        "{}: the device has refused some of it, which is written again: {}",
-                        segment.logFile(),
-                        e.getMessage());
+                        "Writeback of {} failed, rewriting its unflushed data: {}", segment.logFile(), e.getMessage());
             }
         }
         SegmentRecovery.forceAgain(segment, offset);

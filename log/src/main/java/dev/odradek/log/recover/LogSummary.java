@@ -8,12 +8,14 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log that was closed well holds.
+/// The state of a cleanly closed log.
 ///
-/// @param directory the partition's: it changes with every file that comes, goes or is renamed
-/// @param producers as in a snapshot file; null where only the snapshot at the log's end says it
-/// @param snapshots offsets of the snapshot files
-/// @param segments at least one, by rising base offset
+/// @param directory the stamp of the partition directory, which changes whenever a file is created,
+///   deleted or renamed
+/// @param producers the producer state in snapshot format, or null if it must be read from the
+///   snapshot at the log end offset
+/// @param snapshots the offsets of the snapshot files
+/// @param segments at least one, in ascending order of base offset
 public record LogSummary(
         TopicPartition partition,
         Uuid topicId,

@@ -12,7 +12,8 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import java.util.List;
 
-/// Brings producers up to an offset by reading the log: headers only, and the records of markers.
+/// Rebuilds the producer state up to an offset by replaying the log. Reads only batch headers and
+/// the records of markers.
 public final class ProducerReplay {
     private final HandleCache handles;
     private final ProducerStates producers;
@@ -23,10 +24,10 @@ public final class ProducerReplay {
         this.producers = producers;
     }
 
-    /// Goes on from where the producers are.
+    /// Replays the log from the current end offset of the producer state.
     ///
-    /// @param segments of the log, by rising offset
-    /// @param untilOffset batches that begin here or behind are left out
+    /// @param segments the log's segments, in ascending offset order
+    /// @param untilOffset batches that start at or after this offset are skipped
     public void followTo(List<Segment> segments, long untilOffset) throws IOException {
         for (Segment segment : segments) {
             if (producers.endOffset() >= untilOffset) {

@@ -5,13 +5,14 @@ import dev.odradek.log.producer.ProducerStates;
 import dev.odradek.log.segment.Segment;
 import java.util.List;
 
-/// A log that is ready for use.
+/// A recovered log that is ready for use.
 ///
-/// @param segments at least one; the last one's indexes are in memory
-/// @param producers followed up to `logEndOffset`
-/// @param scannedBytes read again because they could not be trusted
-/// @param cutBytes cut off, or left unreadable
-/// @param rooted whether its directory, what binds that to a topic, and their names are durable
+/// @param segments at least one; the indexes of the last segment are in memory
+/// @param producers the producer state as of `logEndOffset`
+/// @param scannedBytes the bytes that were scanned because they could not be trusted
+/// @param cutBytes the bytes that were truncated or remain unreadable
+/// @param rooted whether the partition directory, its `partition.metadata` and their directory
+///   entries are durable
 public record RecoveredLog(
         List<Segment> segments,
         ProducerStates producers,
@@ -22,7 +23,7 @@ public record RecoveredLog(
         long scannedBytes,
         long cutBytes,
         boolean rooted) {
-    /// The same, where more or less is known of its directory.
+    /// Returns a copy with the given durability of the partition directory.
     public RecoveredLog rooted(boolean durable) {
         return new RecoveredLog(
                 segments,

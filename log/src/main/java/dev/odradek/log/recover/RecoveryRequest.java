@@ -7,16 +7,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/// A log to be opened.
+/// The parameters for opening a log.
 ///
-/// @param logStartOffset as checkpointed; 0 when it was not
-/// @param recoveryPoint as checkpointed; 0 when it was not: offsets below were on the device
-/// @param trust what may be taken for true unread
-/// @param mayHideRefused whether memory may have some of what is past the recovery point though the
-///   device has refused it
-/// @param compacted whether offsets may be missing within the log
-/// @param nowMs wall clock
-/// @param rollJitterMs asked for each segment
+/// @param logStartOffset the checkpointed log start offset, or 0
+/// @param recoveryPoint the checkpointed offset below which everything was flushed, or 0
+/// @param trust how much of the files can be trusted without validation
+/// @param mayHideRefused whether the page cache may hold data after the recovery point whose
+///   writeback failed
+/// @param compacted whether the log may have offset gaps
+/// @param nowMs wall-clock time
+/// @param rollJitterMs called once per segment
 /// @param beforeRepair called before indexes are rebuilt or a segment is truncated
 public record RecoveryRequest(
         HandleCache handles,
@@ -38,14 +38,15 @@ public record RecoveryRequest(
         void onRepair() throws IOException;
     }
 
-    /// How the last process that had the directory left it.
+    /// How the previous process left the directory.
     public enum Trust {
-        /// By a clean stop: everything is as it says.
+        /// A clean shutdown. All files are trusted.
         CLEAN_STOP,
-        /// It died, and the kernel still has all that it wrote: nothing is wrong but the tail of
-        /// the last segment, whose newest index entries were in its memory.
+        /// The process crashed, but the page cache still has everything that it wrote. Only the
+        /// tail of the last segment is suspect, and its newest index entries were lost with the
+        /// heap.
         PAGE_CACHE,
-        /// The machine may have died: what was not flushed may be anything.
+        /// The machine may have crashed. Only flushed data is trusted.
         FLUSHED
     }
 }

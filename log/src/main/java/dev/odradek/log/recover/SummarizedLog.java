@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a log for what its [LogSummary] says, without opening a file of it.
+/// Restores a log from its [LogSummary], without opening its segment files.
 public final class SummarizedLog {
     private SummarizedLog() {}
 
-    /// @return null where the directory is no longer what was summarized: then it is to be opened
-    ///   as any other
+    /// Returns the restored log, or null if the directory has changed since the summary and must be
+    /// loaded normally.
     public static @Nullable RecoveredLog open(RecoveryRequest request, LogSummary summary)
             throws IOException {
         Disk disk = request.handles().disk();

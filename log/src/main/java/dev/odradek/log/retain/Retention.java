@@ -1,13 +1,14 @@
 package dev.odradek.log.retain;
 
-/// Which segments have outlived the settings: always the oldest ones, and never one that reaches
-/// the high watermark. Source: Kafka 4.3.1 UnifiedLog.deleteOldSegments.
+/// Decides which segments breach the retention settings. Only the oldest segments are deleted, and
+/// never one that extends beyond the high watermark. Source: Kafka 4.3.1
+/// UnifiedLog.deleteOldSegments.
 public final class Retention {
-    /// Why segments go.
+    /// The reason for deleting segments.
     public enum Reason {
-        LOG_START_OFFSET("the log starts behind them"),
-        SIZE("retention.bytes"),
-        TIME("retention.ms"),
+        LOG_START_OFFSET("log start offset breach"),
+        SIZE("retention.bytes breach"),
+        TIME("retention.ms breach"),
         NONE("");
 
         private final String text;
@@ -21,15 +22,16 @@ public final class Retention {
         }
     }
 
-    /// A segment as retention sees it.
+    /// The properties of a segment that retention evaluates.
     ///
-    /// @param nextBaseOffset where the one after it begins; the log's end for the last one
-    /// @param largestTimestampMs when its youngest record was written
-    /// @param last whether it is the active one
+    /// @param nextBaseOffset the base offset of the next segment, or the log end offset for the
+    ///   last segment
+    /// @param largestTimestampMs the timestamp of the newest record
+    /// @param last whether this is the active segment
     public record Candidate(
             long nextBaseOffset, long sizeBytes, long largestTimestampMs, boolean last) {}
 
-    /// @param count how many of the oldest go
+    /// @param count the number of oldest segments to delete
     public record Verdict(int count, Reason reason) {
         public static final Verdict NOTHING = new Verdict(0, Reason.NONE);
     }
@@ -42,7 +44,7 @@ public final class Retention {
         this.highWatermark = highWatermark;
     }
 
-    /// Those that lie before the log's start. Never the active one.
+    /// Selects the segments entirely below the log start offset, excluding the active segment.
     public Verdict beforeStart(Iterable<Candidate> oldestFirst) {
         int count = 0;
         for (Candidate segment : oldestFirst) {
@@ -56,9 +58,9 @@ public final class Retention {
         return new Verdict(count, Reason.LOG_START_OFFSET);
     }
 
-    /// Those without which the log is still at least `retentionBytes` long.
+    /// Selects the segments whose deletion leaves the log at least `retentionBytes` large.
     ///
-    /// @param retentionBytes negative for no bound
+    /// @param retentionBytes negative for no limit
     public Verdict bySize(Iterable<Candidate> oldestFirst, long retentionBytes, long logBytes) {
         if (retentionBytes < 0 || logBytes < retentionBytes) {
             return Verdict.NOTHING;
@@ -75,9 +77,9 @@ public final class Retention {
         return new Verdict(count, Reason.SIZE);
     }
 
-    /// Those whose youngest record is older than `retentionMs`.
+    /// Selects the segments whose newest record is older than `retentionMs`.
     ///
-    /// @param retentionMs negative for no bound
+    /// @param retentionMs negative for no limit
     public Verdict byTime(Iterable<Candidate> oldestFirst, long retentionMs, long nowMs) {
         if (retentionMs < 0) {
             return Verdict.NOTHING;

@@ -1,6 +1,6 @@
-/// Which segments have outlived the retention settings.
+/// Decides which segments breach the retention settings.
 ///
-/// Threads: pure.
+/// Threads: pure functions.
 @NullMarked
 package dev.odradek.log.retain;
 

@@ -10,15 +10,15 @@ import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The `.log` file of a [Segment]: creates, writes, forces, renames and deletes it. Renames and
-/// deletions include the index files. The segment knows how many of the file's bytes are valid.
+/// The `.log` file of a [Segment]: creates, writes, syncs, renames and deletes it. Renames and
+/// deletions include the index files. The segment tracks how many of the file's bytes are valid.
 public final class BatchFile {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.log.segment.Segment");
 
     private final SegmentPaths paths;
     private boolean isPreallocated;
 
-    /// Whether the file does not exist yet, and the first write creates it.
+    /// Whether creation of the file is deferred to the first write.
     private volatile boolean isDeferred;
 
     BatchFile(SegmentPaths paths) {
@@ -50,7 +50,7 @@ public final class BatchFile {
         isDeferred = true;
     }
 
-    /// False from [#createLater] until the file is created.
+    /// Returns false from [#createLater] until the file is created.
     public boolean isCreated() {
         return !isDeferred;
     }
@@ -64,8 +64,8 @@ public final class BatchFile {
         }
     }
 
-    /// Reserves disk space for future batches (`preallocate`), if the disk can. The length of the
-    /// file stays that of its batches, so readers never see the reserved space.
+    /// Preallocates disk space for future batches (`preallocate`), if the disk supports it. The
+    /// file length still covers only its batches, so readers never see the reserved space.
     public void reserve(int bytes) {
         isPreallocated = disk().reserve(paths.log(), bytes);
         if (!isPreallocated) {
@@ -113,7 +113,7 @@ public final class BatchFile {
         }
     }
 
-    /// @return the number of bytes cut off
+    /// @return the number of bytes removed
     long truncate(int sizeBytes) throws IOException {
         FileLease lease = lease();
         try {
@@ -154,7 +154,7 @@ public final class BatchFile {
         paths.delete(Suffix.CLEANED);
     }
 
-    /// Sets the modification time, to that of a file that this one replaces.
+    /// Sets the modification time, typically to that of the file that this one replaces.
     public void setLastModifiedMs(long wallMs) throws IOException {
         disk().lastModifiedMs(paths.log(), wallMs);
     }

@@ -16,32 +16,32 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.util.zip.CRC32C;
 
-/// Walks the batches of a segment file, reading in chunks. [#next] looks at headers only,
-/// [#nextWhole] brings in whole batches and checks their CRC.
+/// Iterates over the batches of a segment file, reading in chunks. [#next] reads only headers;
+/// [#nextWhole] loads whole batches and verifies their CRC.
 ///
-/// Memory: one chunk; a batch longer than that is brought in whole up to [#WHOLE_BYTES_MAX], beyond
-/// only its CRC is computed piece by piece and its header is there. So a length field that lies
-/// costs nothing.
+/// Uses one chunk of memory. A larger batch is loaded whole up to [#WHOLE_BYTES_MAX]. Beyond that,
+/// only its header is available and its CRC is computed incrementally, so a corrupt length field
+/// cannot exhaust memory.
 public final class BatchFileScan implements AutoCloseable {
-    /// Enough for a look-up between two index entries.
+    /// The chunk size for a lookup between two index entries.
     public static final int LOOKUP_CHUNK_BYTES = 4096;
 
-    /// For reading on and on.
+    /// The chunk size for sequential scans.
     public static final int SCAN_CHUNK_BYTES = 256 * 1024;
 
-    /// The longest batch that [#nextWhole] keeps in memory.
+    /// The largest batch that [#nextWhole] loads into memory.
     public static final int WHOLE_BYTES_MAX = 128 * 1024 * 1024;
 
-    /// Why there is no next batch.
+    /// The reason why the scan ended.
     public enum End {
         NOT_YET,
-        /// The last batch ends where the range does.
+        /// The last batch ends exactly at the end of the range.
         COMPLETE,
-        /// The range ends within a batch.
+        /// The range ends inside a batch.
         CUT_OFF,
-        /// No batch can begin like this.
+        /// The batch header is invalid.
         MALFORMED,
-        /// The bytes of the batch are not those that were written.
+        /// The batch content does not match its CRC.
         CRC_MISMATCH
     }
 
@@ -55,8 +55,8 @@ public final class BatchFileScan implements AutoCloseable {
     private int next;
     private End end = End.NOT_YET;
 
-    /// @param from first byte, the beginning of a batch
-    /// @param until after the last byte; not beyond the end of the file
+    /// @param from the position of the first batch
+    /// @param until the exclusive end position, at most the file size
     public BatchFileScan(DiskFile file, int from, int until, int chunkBytes) {
         this.file = file;
         this.until = until;
@@ -66,9 +66,9 @@ public final class BatchFileScan implements AutoCloseable {
         this.windowAt = from;
     }
 
-    /// Moves to the next batch; [#batch] has its header.
+    /// Advances to the next batch and reads its header into [#batch].
     ///
-    /// @return false when there is none; [#end] says why
+    /// @return false if the scan has ended; [#end] gives the reason
     public boolean next() throws IOException {
         if (end != End.NOT_YET) {
             return false;
@@ -93,9 +93,9 @@ public final class BatchFileScan implements AutoCloseable {
         return true;
     }
 
-    /// Moves to the next batch, brings it in and checks its CRC.
+    /// Advances to the next batch, loads it and verifies its CRC.
     ///
-    /// @return false when there is none, or not a sound one; [#end] says why
+    /// @return false if there is no further valid batch; [#end] gives the reason
     public boolean nextWhole() throws IOException {
         if (!next()) {
             return false;
@@ -115,7 +115,7 @@ public final class BatchFileScan implements AutoCloseable {
         return true;
     }
 
-    /// Brings in the whole batch that [#next] has moved to.
+    /// Loads the whole current batch after [#next].
     public void bringWhole() throws IOException {
         int sizeBytes = next - position;
         bring(
@@ -125,7 +125,7 @@ public final class BatchFileScan implements AutoCloseable {
         view.wrap(window, position - windowAt);
     }
 
-    /// The batch moved to; the same object every time, valid until the next move.
+    /// Returns the current batch. The view is reused, and is valid only until the scan advances.
     public RecordBatchView batch() {
         return view;
     }
@@ -135,12 +135,12 @@ public final class BatchFileScan implements AutoCloseable {
         return next - position <= WHOLE_BYTES_MAX;
     }
 
-    /// Where [#batch] begins in the file.
+    /// Returns the position of [#batch] in the file.
     public int position() {
         return position;
     }
 
-    /// Where the next batch begins: the end of the last sound one.
+    /// Returns the position of the next batch, which is the end of the last valid one.
     public int nextPosition() {
         return next;
     }
@@ -159,7 +159,7 @@ public final class BatchFileScan implements AutoCloseable {
         return false;
     }
 
-    /// Sees to it that `[at, at + bytes)` is in the window; reads `readBytes` if it is not.
+    /// Ensures that `[at, at + bytes)` is in the window, by reading `readBytes` if necessary.
     private void bring(int at, int bytes, int readBytes) throws IOException {
         if (at >= windowAt && at + bytes <= windowAt + windowBytes) {
             return;
@@ -175,7 +175,7 @@ public final class BatchFileScan implements AutoCloseable {
         if (count < readBytes) {
             windowBytes = count;
             throw new java.io.EOFException(
-                    file.path() + " ends at byte " + (at + count) + ", not at " + until);
+                    file.path() + " ends at byte " + (at + count) + ", expected at least " + until + " bytes");
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.odradek.log.segment;
 
-/// Where a batch lies.
+/// The location of a batch in a segment.
 ///
-/// @param position its first byte in the segment
-/// @param sizeBytes header included
-/// @param baseOffset of its first record
-/// @param lastOffset of its last record
+/// @param position the position of its first byte
+/// @param sizeBytes its size, including the header
+/// @param baseOffset the offset of its first record
+/// @param lastOffset the offset of its last record
 public record BatchPosition(int position, int sizeBytes, long baseOffset, long lastOffset) {}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Searches of a segment that start at an index entry and walk the batch headers from there.
+/// Segment searches that start at an index entry and scan the batch headers from there.
 final class BatchSearch {
     private static final Logger log = LoggerFactory.getLogger(BatchSearch.class);
 
@@ -32,11 +32,7 @@ final class BatchSearch {
                 }
             }
             log.warn(
-                    "{} points to byte {} for offset {}, where that batch is not: looking from the"
-                            + " start",
-                    segment.offsetIndex().file(),
-                    entry.position(),
-                    entry.offset());
+                    "Offset index {} points to the wrong position {} for offset {}; scanning" + " the segment from its start", segment.offsetIndex().file(), entry.position(), entry.offset());
         }
         try (var scan = scan(lease, 0, until)) {
             return scan.next() ? find(scan, offset) : null;
@@ -72,7 +68,7 @@ final class BatchSearch {
             if (!isTrue || scan.end() != BatchFileScan.End.COMPLETE) {
                 throw new CorruptIndexException(
                         segment.offsetIndex().file(),
-                        "leads to byte " + scan.nextPosition() + ", which is " + scan.end());
+                        "does not match its segment: the scan from its last entry ended at byte " + scan.nextPosition() + " (" + scan.end() + ")");
             }
         } finally {
             lease.release();
@@ -80,7 +76,7 @@ final class BatchSearch {
         return next;
     }
 
-    /// The greatest timestamp, by a walk from the last entry of the time index.
+    /// Returns the largest timestamp, by scanning from the last entry of the time index.
     static TimeIndex.Entry maxTimestamp(Segment segment, FileLease lease) throws IOException {
         TimeIndex.Entry max = segment.timeIndex().last();
         int from =

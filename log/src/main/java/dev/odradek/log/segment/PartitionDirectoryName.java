@@ -6,20 +6,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The name of a partition's directory:
+/// The name of a partition directory:
 ///
 /// ```
 /// topic-partition                       in use
-/// topic-partition.<32 hex>-delete       dropped, waits for its deletion (the topic may be cut off
-/// topic-partition.<32 hex>-stray        of no topic of this cluster      at 255 characters)
-/// topic-partition.<32 hex>-future       a copy that is to replace the one in another directory
+/// topic-partition.<32 hex>-delete       awaiting deletion
+/// topic-partition.<32 hex>-stray        belongs to no topic of this cluster
+/// topic-partition.<32 hex>-future       a copy that will replace the log in another directory
 /// ```
+///
+/// In `-delete` and `-stray` names, the topic is truncated to fit the name in 255 characters.
 ///
 /// Source: Kafka 4.3.1 LocalLog.parseTopicPartitionName.
 ///
-/// @param partition the topic's name may be cut off, if the purpose is deletion
+/// @param partition the partition, whose topic name may be truncated for a deleted or stray
+///   directory
 public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) {
-    /// What the directory is there for.
+    /// The role of the directory.
     public enum Purpose {
         CURRENT(""),
         DELETE("-delete"),
@@ -41,7 +44,7 @@ public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) 
         return partition.topic() + "-" + partition.partition();
     }
 
-    /// @param unique 128 random bits that keep the name apart from others of the same partition
+    /// Returns a name that is made unique by the 128 random bits of `uniqueHigh` and `uniqueLow`.
     public static String name(
             TopicPartition partition, Purpose purpose, long uniqueHigh, long uniqueLow) {
         String tail =
@@ -59,7 +62,7 @@ public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) 
         return topic + tail;
     }
 
-    /// @return null when the name is not one of a partition's directory
+    /// Parses a directory name, or returns null if it is not the name of a partition directory.
     public static @Nullable PartitionDirectoryName parse(String directoryName) {
         for (Purpose purpose : Purpose.values()) {
             if (purpose != Purpose.CURRENT && directoryName.endsWith(purpose.suffix)) {
@@ -82,7 +85,7 @@ public record PartitionDirectoryName(TopicPartition partition, Purpose purpose) 
             int partition = Integer.parseInt(number);
             return partition < 0
                     ? null
-                    // The partitions of a topic share one name in memory.
+                    // Intern the name, so that the partitions of a topic share one string.
                     : new PartitionDirectoryName(
                             new TopicPartition(topic.intern(), partition), purpose);
         } catch (NumberFormatException e) {

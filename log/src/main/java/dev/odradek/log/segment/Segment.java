@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// A range of the log: a [BatchFile] and its three indexes. Appends, finds and truncates batches;
 /// [SegmentRecovery] restores it at startup.
 ///
-/// Reads may run beside one writer: they see bytes up to [#sizeBytes], which grows only after the
-/// bytes are in the file. A segment that is removed from the log is [#retire]d before its files
-/// move; a reader that still holds it finds out from [#leaseLog].
+/// Reads may run concurrently with one writer: they see bytes up to [#sizeBytes], which grows only
+/// after the bytes are in the file. A segment that is removed from the log is [#retire]d before its
+/// files are renamed; a reader that still holds it finds out from [#leaseLog].
 public final class Segment {
     private static final long UNKNOWN = Long.MIN_VALUE;
 
@@ -39,17 +39,17 @@ public final class Segment {
     /// Creates the object only: [BatchFile#create], [BatchFile#createLater] or [SegmentRecovery]
     /// must follow.
     ///
-    /// @param rollJitterMs how much earlier than `segment.ms` this one rolls
-    /// @param nowMs wall clock
+    /// @param rollJitterMs how much earlier than `segment.ms` this segment rolls
+    /// @param nowMs wall-clock time
     public Segment(
             HandleCache handles, Path directory, long baseOffset, long rollJitterMs, long nowMs) {
         this(handles, directory, baseOffset, rollJitterMs, nowMs, Suffix.NONE);
     }
 
-    /// A segment that the cleaner builds to replace others. Its files have the suffix `.cleaned`
-    /// until [BatchFile#changeSuffix].
+    /// Returns a segment for the cleaner's output. Its files have the suffix `.cleaned` until
+    /// [BatchFile#changeSuffix].
     ///
-    /// @param nowMs wall clock
+    /// @param nowMs wall-clock time
     public static Segment cleaned(
             HandleCache handles, Path directory, long baseOffset, long nowMs) {
         return new Segment(handles, directory, baseOffset, 0, nowMs, Suffix.CLEANED);
@@ -71,7 +71,7 @@ public final class Segment {
         this.maxTimestamp = indexes.times.last();
     }
 
-    /// Adopts the indexes as they are, and the first `validBytes` of the file.
+    /// Resets the segment to its current indexes and the first `validBytes` of the file.
     void reset(int validBytes) {
         maxTimestamp = indexes.times.last();
         sizeBytes = validBytes;
@@ -111,12 +111,14 @@ public final class Segment {
         return indexes.transactions;
     }
 
-    /// Greatest timestamp and the last offset of the batch that has it; -1 when there is none.
+    /// Returns the largest timestamp and the last offset of the batch that has it. The timestamp is
+    /// -1 if no record has one.
     public TimeIndex.Entry maxTimestamp() {
         return maxTimestamp;
     }
 
-    /// Greatest timestamp; when no record has one, when the file was last written.
+    /// Returns the largest timestamp, or the modification time of the file if no record has a
+    /// timestamp.
     public long largestTimestampMs() throws IOException {
         long timestamp = maxTimestamp.timestampMs();
         return timestamp >= 0 ? timestamp : lastModifiedMs();
@@ -124,9 +126,9 @@ public final class Segment {
 
     /// Whether an append must go to a new segment. Source: Kafka 4.3.1 LogSegment.shouldRoll.
     ///
-    /// @param addedBytes what is to be appended
-    /// @param addedTimestampMs its greatest timestamp
-    /// @param addedLastOffset its last offset
+    /// @param addedBytes the size of the append
+    /// @param addedTimestampMs the largest timestamp of the append
+    /// @param addedLastOffset the last offset of the append
     public boolean mustRoll(
             SegmentConfig config,
             int addedBytes,
@@ -147,8 +149,8 @@ public final class Segment {
         return first >= 0 ? timestampMs - first : nowMs - createdMs;
     }
 
-    /// Greatest timestamp of the first batch, epoch ms; -1 when it has none, less when there is no
-    /// batch.
+    /// Returns the largest timestamp of the first batch in epoch ms, -1 if that batch has no
+    /// timestamp, or a lower value if the segment is empty.
     public long firstTimestampMs() throws IOException {
         if (firstTimestamp == UNKNOWN && sizeBytes > 0) {
             FileLease lease = file.lease();
@@ -170,16 +172,16 @@ public final class Segment {
         file.write(records, sizeBytes);
     }
 
-    /// Cuts off what a failed [#write] may have left after the last batch, without forcing it.
+    /// Truncates any bytes that a failed [#write] has left after the last batch, without syncing.
     ///
-    /// @return bytes cut off
+    /// @return the number of bytes removed
     public long cutTornTail() throws IOException {
         indexes.transactions.cutReserved();
         return file.isCreated() ? file.truncate(sizeBytes) : 0;
     }
 
-    /// Counts the batch that lies at [#sizeBytes], and indexes it if it is due;
-    /// [SegmentIndexes#writeBlocks] is to follow.
+    /// Publishes the batch written at [#sizeBytes], and adds index entries if they are due. Call
+    /// [SegmentIndexes#writeBlocks] afterwards.
     public void indexed(RecordBatchView batch, int indexIntervalBytes) {
         long timestamp = batch.maxTimestamp();
         long lastOffset = batch.lastOffset();
@@ -199,43 +201,43 @@ public final class Segment {
         sizeBytes += bytes;
     }
 
-    /// A lease of the file, for reading.
+    /// Leases the file for reading.
     ///
-    /// @return null when the segment was taken out of the log
+    /// @return null if the segment was removed from the log
     public @Nullable FileLease leaseLog() throws IOException {
         if (retired) {
             return null;
         }
         FileLease lease = file.lease();
         if (retired) {
-            // The name may belong to another file by now.
+            // The name may now belong to another file.
             lease.release();
             return null;
         }
         return lease;
     }
 
-    /// Finds the first batch that reaches up to `offset` or beyond.
+    /// Finds the first batch that ends at or after `offset`.
     ///
-    /// @param lease from [#leaseLog]
-    /// @param until byte position to look up to
-    /// @return null when there is none before `until`
+    /// @param lease a lease from [#leaseLog]
+    /// @param until the byte position at which the search ends
+    /// @return null if there is no such batch before `until`
     public @Nullable BatchPosition find(FileLease lease, long offset, int until)
             throws IOException {
         return BatchSearch.find(this, lease, offset, until);
     }
 
-    /// The offset after the last batch, by a walk from the last index entry; the base offset when
-    /// there is no batch.
+    /// Returns the offset after the last batch, by scanning from the last index entry, or the base
+    /// offset if the segment is empty.
     ///
-    /// @throws CorruptIndexException when the walk does not end where the file does
+    /// @throws CorruptIndexException if the scan does not end at the end of the file
     public long readNextOffset() throws IOException {
         return sizeBytes == 0 ? baseOffset : BatchSearch.nextOffset(this);
     }
 
-    /// Drops the batches that reach `offset` or beyond.
+    /// Removes the batches that end at or after `offset`.
     ///
-    /// @return bytes cut off
+    /// @return the number of bytes removed
     public int truncateTo(long offset, long nowMs) throws IOException {
         FileLease lease = file.lease();
         int cut;
@@ -265,7 +267,7 @@ public final class Segment {
         return new BatchFileScan(lease.file(), from, until, chunkBytes);
     }
 
-    /// Ends the segment's time as the active one: writes its indexes and releases their memory.
+    /// Makes the segment inactive: writes its indexes and releases their memory.
     public void seal() throws IOException {
         file.releaseReserve(sizeBytes);
         indexes.times.append(maxTimestamp);
@@ -273,7 +275,7 @@ public final class Segment {
         file.paths().uncacheLog();
     }
 
-    /// Writes the indexes as they must be when the log is closed.
+    /// Writes the final state of the indexes before the log is closed.
     public void writeForClose() throws IOException {
         if (!file.isCreated()) {
             return;
@@ -283,7 +285,7 @@ public final class Segment {
         indexes.write();
     }
 
-    /// Whether [#writeForClose] has nothing to do, and nothing is to be forced after it.
+    /// Whether [#writeForClose] has nothing to write and nothing remains to be synced.
     public boolean isWritten() {
         return !file.isCreated()
                 || (maxTimestamp.timestampMs() <= indexes.times.last().timestampMs()
@@ -301,8 +303,8 @@ public final class Segment {
         file.force();
     }
 
-    /// Where the first batch that reaches up to `offset` or beyond begins; the segment's end when
-    /// there is none.
+    /// Returns the position of the first batch that ends at or after `offset`, or the segment size
+    /// if there is no such batch.
     public long positionOf(long offset) throws IOException {
         FileLease lease = file.lease();
         try {
@@ -322,12 +324,13 @@ public final class Segment {
         return retired;
     }
 
-    /// When the file was last written, epoch ms; when the segment came to be, if there is no file.
+    /// Returns the modification time of the file in epoch ms, or the creation time of the segment
+    /// if the file does not exist yet.
     public long lastModifiedMs() throws IOException {
         return file.isCreated() ? file.disk().lastModifiedMs(logFile()) : createdMs;
     }
 
-    /// Renames the files of a retired segment to what waits for deletion.
+    /// Adds the `.deleted` suffix to the files of a retired segment.
     public void markDeleted() throws IOException {
         Invariant.check(retired, "%s is in use", logFile());
         file.changeSuffix(Suffix.DELETED);

@@ -2,12 +2,12 @@ package dev.odradek.log.segment;
 
 import java.util.random.RandomGenerator;
 
-/// When a segment is full, and how densely it is indexed.
+/// The settings for rolling and indexing segments.
 ///
 /// @param segmentBytes `segment.bytes`
 /// @param segmentMs `segment.ms`
 /// @param jitterMs `segment.jitter.ms`, at most `segment.ms`
-/// @param indexBytes `segment.index.bytes`, of each index
+/// @param indexBytes `segment.index.bytes`, per index
 /// @param indexIntervalBytes `index.interval.bytes`
 /// @param preallocate `preallocate`
 public record SegmentConfig(
@@ -17,7 +17,7 @@ public record SegmentConfig(
         int indexBytes,
         int indexIntervalBytes,
         boolean preallocate) {
-    /// Kafka's.
+    /// Kafka's defaults.
     public static final SegmentConfig DEFAULTS =
             new SegmentConfig(
                     1024 * 1024 * 1024, 7L * 24 * 60 * 60 * 1000, 0, 10 * 1024 * 1024, 4096, false);
@@ -36,8 +36,8 @@ public record SegmentConfig(
         return new SegmentConfig(segmentBytes, segmentMs, jitterMs, indexBytes, other, preallocate);
     }
 
-    /// By how much earlier than the others a segment rolls. Source: Kafka 4.3.1
-    /// LogConfig.randomSegmentJitter.
+    /// Returns a random jitter, which is subtracted from the roll time of a segment. Source: Kafka
+    /// 4.3.1 LogConfig.randomSegmentJitter.
     public long randomJitterMs(RandomGenerator random) {
         return jitterMs <= 0 ? 0 : random.nextLong(jitterMs);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: Kafka 4.3.1 LogFileUtils.
 public final class SegmentFiles {
-    /// What a file holds.
+    /// The content type of a file.
     public enum Kind {
         LOG(".log"),
         OFFSET_INDEX(".index"),
@@ -33,14 +33,14 @@ public final class SegmentFiles {
         }
     }
 
-    /// Where a file stands in its life.
+    /// The lifecycle state of a file.
     public enum Suffix {
         NONE(""),
-        /// Waits for its deletion.
+        /// Awaiting deletion.
         DELETED(".deleted"),
-        /// The cleaner's unfinished work: worth nothing after a crash.
+        /// Incomplete cleaner output, which is discarded after a crash.
         CLEANED(".cleaned"),
-        /// The cleaner's finished work, about to replace what it was made from.
+        /// Complete cleaner output, about to replace its source segments.
         SWAP(".swap");
 
         private final String text;
@@ -76,7 +76,7 @@ public final class SegmentFiles {
         return directory.resolve(name(offset, kind));
     }
 
-    /// @return null when the name is none of this grammar
+    /// Parses a file name, or returns null if it does not match the grammar.
     public static @Nullable Name parse(String fileName) {
         int dot = fileName.indexOf('.');
         if (dot <= 0) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The three indexes of a segment, opened, written and forced together.
+/// The three indexes of a segment, which are opened, written and synced together.
 public final class SegmentIndexes {
     private final SegmentPaths paths;
     final OffsetIndex offsets;
@@ -27,7 +27,7 @@ public final class SegmentIndexes {
                 new TransactionIndex(handles, () -> paths.index(Kind.TRANSACTION_INDEX));
     }
 
-    /// Takes the files as they are, if they are plausible.
+    /// Opens the existing files after a sanity check.
     void open(int segmentBytes) throws IOException {
         Disk disk = paths.handles().disk();
         offsets.open(disk.sizeBytes(offsets.file()), segmentBytes);
@@ -36,9 +36,9 @@ public final class SegmentIndexes {
         transactions.open(disk.exists(aborted) ? disk.sizeBytes(aborted) : 0, paths.baseOffset());
     }
 
-    /// Takes the files for what `summary` says, without opening them.
+    /// Restores the indexes from `summary`, without opening the files.
     ///
-    /// @return false when their sizes differ from it
+    /// @return false if the file sizes do not match the summary
     boolean resume(SegmentSummary summary) throws IOException {
         Disk disk = paths.handles().disk();
         long offsetBytes = (long) summary.offsetEntries() * OffsetIndex.ENTRY_BYTES;
@@ -63,21 +63,21 @@ public final class SegmentIndexes {
         transactions.clear();
     }
 
-    /// Drops the entries at or above `offset`.
+    /// Removes the entries at or above `offset`.
     void truncateTo(long offset) throws IOException {
         offsets.truncateTo(offset);
         times.truncateTo(offset);
         transactions.truncateTo(offset);
     }
 
-    /// Moves full blocks of entries from the heap to the files, unforced. To be called after
-    /// batches were indexed; costs nothing in between.
+    /// Writes full blocks of entries from the heap to the files, without syncing. Call this after
+    /// indexing batches; it does nothing until a block is full.
     public void writeBlocks() throws IOException {
         offsets.writeBlock();
         times.writeBlock();
     }
 
-    /// Makes the files hold exactly the entries, unforced.
+    /// Makes the files hold exactly the entries, without syncing.
     public void write() throws IOException {
         offsets.write();
         times.write();
@@ -92,14 +92,14 @@ public final class SegmentIndexes {
         return offsets.isWritten() && times.isWritten() && transactions.isWritten();
     }
 
-    /// Makes the files durable; costs little when they are.
+    /// Makes the files durable. Cheap if they already are.
     public void force() throws IOException {
         offsets.force();
         times.force();
         transactions.force();
     }
 
-    /// As [#force], for files that were durable when they were opened.
+    /// Like [#force], for files that were durable when they were opened.
     public void forceWritten() throws IOException {
         offsets.forceWritten();
         times.forceWritten();
@@ -113,7 +113,7 @@ public final class SegmentIndexes {
         transactions.forced();
     }
 
-    /// The files that exist.
+    /// Returns the index files that exist.
     public List<Path> files() {
         return Stream.of(offsets.file(), times.file(), transactions.file())
                 .filter(paths.handles().disk()::exists)

@@ -60,7 +60,8 @@ final class SegmentPaths {
         return directory.resolve(SegmentFiles.name(baseOffset, kind, with));
     }
 
-    /// Keeps the path of the batches while the segment is written. Only the writer calls it.
+    /// Caches the path of the `.log` file while the segment is being written. Called only by the
+    /// writer.
     void cacheLog() {
         if (cachedLog == null) {
             cachedLog = log();
@@ -80,25 +81,25 @@ final class SegmentPaths {
         uncacheLog();
     }
 
-    /// @return false when there was no such file
+    /// @return false if the source file does not exist
     private boolean move(Path from, Path to) throws IOException {
         Disk disk = handles.disk();
         boolean exists = disk.exists(from);
         if (exists) {
             disk.rename(from, to);
         }
-        // Only now: a reader could have opened it once more before.
+        // Drop the handles only after the rename, because a reader could reopen the file before it.
         handles.forget(from);
         handles.forget(to);
         return exists;
     }
 
-    /// Gives the indexes temporary names, whose files the next start deletes.
+    /// Gives the indexes temporary names. The next startup deletes files that still have them.
     void stageIndexes() {
         indexesAreStaged = true;
     }
 
-    /// Replaces the indexes by those that were written since [#stageIndexes].
+    /// Replaces the indexes with those written since [#stageIndexes].
     void commitIndexes() throws IOException {
         for (Kind kind : INDEXES.reversed()) {
             if (!move(index(kind), path(kind, suffix))) {

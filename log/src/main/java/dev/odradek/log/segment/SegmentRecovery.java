@@ -63,7 +63,7 @@ public final class SegmentRecovery {
     /// Empties the indexes. The size is 0 until [Segment#indexed] is called for each batch.
     ///
     /// @param staged whether the old index files stay until [#commitRebuild]. Otherwise a crash
-    ///   leaves incomplete ones, so the next start must not trust this segment
+    ///   leaves incomplete indexes, so the next startup must not trust this segment
     public static void startRebuild(Segment segment, boolean staged) throws IOException {
         if (staged) {
             segment.file().paths().stageIndexes();
@@ -84,8 +84,8 @@ public final class SegmentRecovery {
         segment.file().truncate(segment.sizeBytes());
     }
 
-    /// As [Segment#force], where the device may have failed writes of an earlier process: the
-    /// cached pages of the indexes, and of the batches from `offset` on, are written again.
+    /// Like [Segment#force], for when writeback may have failed in an earlier process: rewrites the
+    /// cached pages of the indexes, and of the batches from `offset` on.
     public static void forceAgain(Segment segment, long offset) throws IOException {
         BatchFile file = segment.file();
         if (!file.isCreated()) {
@@ -103,7 +103,7 @@ public final class SegmentRecovery {
     private static int checkedSize(Segment segment, long size) throws IOException {
         if (size > Integer.MAX_VALUE) {
             throw new IOException(
-                    segment.logFile() + " has " + size + " bytes, 2147483647 are the most");
+                    segment.logFile() + " has " + size + " bytes, which exceeds the maximum of 2147483647");
         }
         return (int) size;
     }

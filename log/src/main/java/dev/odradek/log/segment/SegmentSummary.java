@@ -2,15 +2,18 @@ package dev.odradek.log.segment;
 
 import dev.odradek.base.disk.FileStamp;
 
-/// What a segment that was closed well holds, so that nobody has to open it to know.
+/// The state of a cleanly closed segment, which lets the next startup restore it without opening
+/// its files.
 ///
-/// @param log of the file of batches; [#UNMADE] when there is no file yet
-/// @param offsetEntries of the offset index
-/// @param lastIndexedOffset of its last entry; the base offset when there is none
-/// @param timeEntries of the time index
-/// @param maxTimestampMs of its last entry; -1 when there is none
-/// @param maxTimestampOffset of that entry; the base offset when there is none
-/// @param abortedTransactions entries of the transaction index
+/// @param log the stamp of the `.log` file, or [#UNMADE] if the file does not exist yet
+/// @param offsetEntries the number of offset index entries
+/// @param lastIndexedOffset the offset of the last offset index entry, or the base offset if that
+///   index is empty
+/// @param timeEntries the number of time index entries
+/// @param maxTimestampMs the timestamp of the last time index entry, or -1 if that index is empty
+/// @param maxTimestampOffset the offset of the last time index entry, or the base offset if that
+///   index is empty
+/// @param abortedTransactions the number of transaction index entries
 public record SegmentSummary(
         long baseOffset,
         FileStamp log,
@@ -20,6 +23,6 @@ public record SegmentSummary(
         long maxTimestampMs,
         long maxTimestampOffset,
         int abortedTransactions) {
-    /// Stands for a file that the first append is to make.
+    /// The stamp of a file that the first append will create.
     public static final FileStamp UNMADE = new FileStamp(0, 0, -1);
 }

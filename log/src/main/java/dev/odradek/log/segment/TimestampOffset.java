@@ -1,7 +1,7 @@
 package dev.odradek.log.segment;
 
-/// A record found by its timestamp.
+/// The result of a lookup by timestamp.
 ///
-/// @param timestampMs of the record, epoch ms; -1 where none is meant
-/// @param leaderEpoch in which it was written; -1 when unknown
+/// @param timestampMs the timestamp of the record in epoch ms, or -1 if not applicable
+/// @param leaderEpoch the leader epoch of the record, or -1 if unknown
 public record TimestampOffset(long timestampMs, long offset, int leaderEpoch) {}
