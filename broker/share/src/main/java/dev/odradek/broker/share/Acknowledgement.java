@@ -2,9 +2,9 @@ package dev.odradek.broker.share;
 
 import java.util.List;
 
-/// What a member says about records that it has acquired.
+/// A member's acknowledgement of a range of acquired records.
 ///
-/// @param types one for all records from `firstOffset` to `lastOffset`, or one for each
+/// @param types one type for all records from `firstOffset` to `lastOffset`, or one type per record
 record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
     static final byte GAP = 0;
     static final byte ACCEPT = 1;
@@ -16,7 +16,7 @@ record Acknowledgement(long firstOffset, long lastOffset, List<Byte> types) {
         return types.get(types.size() == 1 ? 0 : (int) (offset - firstOffset));
     }
 
-    /// The last offset up to which `type` holds, from `offset` on.
+    /// Returns the last offset of the run of `type` that starts at `offset`.
     long lastOf(byte type, long offset) {
         if (types.size() == 1) {
             return lastOffset;

@@ -17,12 +17,12 @@ final class Acknowledgements {
 
     private final Map<Shared, List<Acknowledgement>> given = new LinkedHashMap<>();
 
-    /// What has come of those for one partition.
+    /// The result of the acknowledgements for one partition.
     ///
-    /// @param reason for people; null when there is nothing to say
+    /// @param reason the error message, or null
     record Result(Shared partition, ErrorCode error, @Nullable String reason) {}
 
-    /// Those that ride on a fetch; partitions without any are left out.
+    /// Extracts the acknowledgements piggybacked on a fetch. Partitions without any are omitted.
     static Acknowledgements of(ShareFetchRequest request) {
         var all = new Acknowledgements();
         for (var topic : request.topics()) {
@@ -65,16 +65,16 @@ final class Acknowledgements {
         return List.copyOf(given.keySet());
     }
 
-    /// Where those of one partition go, or why they go nowhere.
+    /// Applies or rejects the acknowledgements of one partition.
     interface Target {
         void acknowledge(
                 Shared partition, List<Acknowledgement> batches, StateWriter.Callback answer);
     }
 
-    /// Gives them to their partitions.
+    /// Validates the acknowledgements and passes them to `target`, partition by partition.
     ///
-    /// @param isRenewal whether the request says that it renews locks
-    /// @param then gets all results, once they are there; on any thread
+    /// @param isRenewal whether the request is flagged as renewing acquisition locks
+    /// @param then receives all results once they are complete, on any thread
     void give(short version, boolean isRenewal, Target target, Consumer<List<Result>> then) {
         var results = new ArrayList<Result>(given.size());
         int expected = given.size();
@@ -99,7 +99,7 @@ final class Acknowledgements {
             } else {
                 answer.onResult(
                         ErrorCode.INVALID_REQUEST,
-                        "The acknowledgements are not in order, or of an unknown type.");
+                        "The acknowledgement batches are out of order or have an invalid" + " acknowledge type.");
             }
         });
     }

@@ -4,10 +4,10 @@ import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.FileRecords;
 import dev.odradek.log.LogSlice;
 
-/// The batches of a slice that have acquired records.
+/// The part of a log slice whose batches contain acquired records.
 ///
-/// @param slice owned by this
-/// @param skippedBytes of batches before them
+/// @param slice the underlying slice, which this object owns
+/// @param skippedBytes the size of the preceding batches
 record AcquiredSlice(LogSlice slice, int skippedBytes, int sizeBytes) implements FileRecords {
     @Override
     public FileLease lease() {

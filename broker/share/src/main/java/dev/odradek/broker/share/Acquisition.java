@@ -6,14 +6,13 @@ import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Chooses which of the records that one fetch has read are acquired by its member, and locks them
-/// in [InFlightRecords].
+/// Selects the records of one fetch that its member acquires, and locks them in [InFlightRecords].
 ///
-/// The choice is Kafka's, offset by offset. Source: Kafka 4.3.1 SharePartition.
+/// The selection matches Kafka's, offset for offset. Source: Kafka 4.3.1 SharePartition.
 @OwnedBy("its share-partition's monitor")
 final class Acquisition {
-    /// The lowest delivery count at which a record, or one of its neighbours, is suspected of
-    /// making consumers fail. Such records are delivered in smaller batches.
+    /// The lowest delivery count at which a record, or one of its neighbors, is suspected of making
+    /// consumers fail. Such records are delivered in smaller batches.
     private static final int SUSPICIOUS_DELIVERIES_MIN = 2;
 
     private final InFlightRecords records;
@@ -50,10 +49,11 @@ final class Acquisition {
         this.lockedUntilMs = nowMs + config.recordLockMs();
     }
 
-    /// Acquires records, which the member holds until their lock expires. Call it once.
+    /// Acquires records, which the member holds until their lock expires. May be called only once.
     ///
-    /// @param fetchOffset where the log was read; from [InFlightRecords#nextFetchOffset]
-    /// @return the acquired records, in order; empty when there are none
+    /// @param fetchOffset the offset at which the log was read, from
+    ///   [InFlightRecords#nextFetchOffset]
+    /// @return the acquired records in offset order, possibly empty
     List<AcquiredRecords> acquire(long fetchOffset) {
         if (fetched.isEmpty()
                 || wanted.recordsMax() <= 0
@@ -66,7 +66,7 @@ final class Acquisition {
             if (fetchOffset > records.endOffset()) {
                 return List.of();
             }
-            // No more records may be in flight, but released ones can be delivered again.
+            // The in-flight limit is reached, but released records can be delivered again.
             left = (int) Math.min(wanted.recordsMax(), records.endOffset() - fetchOffset + 1);
             until = Math.min(until, records.endOffset());
         }
@@ -75,7 +75,7 @@ final class Acquisition {
         return fetched.hasAborted() ? withoutAborted() : acquired;
     }
 
-    /// Walks the in-flight batches that the read covers, then the offsets after them.
+    /// Processes the in-flight batches that the read covers, then the offsets after them.
     private void run() {
         long from = fetched.firstOffset();
         int index = records.floor(from);
@@ -190,8 +190,8 @@ final class Acquisition {
         stretch.lockedUntilMs = lockedUntilMs;
     }
 
-    /// Acquires records for the first time: whole batches of the log, of which the first and the
-    /// last may be cut off.
+    /// Acquires records for the first time. The range consists of whole log batches, except that
+    /// the first and the last may be partial.
     private void acquireNew(long from, long to) {
         long first = records.isEmpty() ? Math.max(from, records.endOffset()) : from;
         if (first > to) {

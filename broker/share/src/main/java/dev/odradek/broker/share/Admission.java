@@ -6,15 +6,15 @@ import dev.odradek.log.ReadBound;
 sealed interface Admission {
     enum NoTurn implements Admission {
         NOTHING_TO_READ,
-        /// The state is not loaded, another fetch is reading, or no more records may be in flight.
+        /// The state is not loaded, another fetch is reading, or the in-flight limit is reached.
         CLOSED
     }
 
     /// A turn to read.
     ///
-    /// @param offset where to read
-    /// @param bound how far to read
-    /// @param inFlightUntil the last offset that was delivered before
+    /// @param offset the fetch offset
+    /// @param bound the upper bound of the read
+    /// @param inFlightUntil the last offset that has been delivered before
     /// @param seen the share-partition's progress when the turn began
     record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) implements Admission {}
 

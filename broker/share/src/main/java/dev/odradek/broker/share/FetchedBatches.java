@@ -3,8 +3,8 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.Invariant;
 import java.util.Arrays;
 
-/// The record batches that a read has found, in the order of their offsets: where each begins and
-/// ends, and how many bytes come before it.
+/// The record batches returned by a read, in offset order, with the offset range and byte position
+/// of each.
 final class FetchedBatches {
     private static final int INITIAL = 8;
 
@@ -15,8 +15,9 @@ final class FetchedBatches {
     private int size;
     private boolean hasAborted;
 
-    /// @param sizeBytes of the batch
-    /// @param isAborted whether it belongs to an aborted transaction, and must not be handed out
+    /// @param sizeBytes the size of the batch
+    /// @param isAborted whether the batch belongs to an aborted transaction and must not be
+    ///   delivered
     void add(long firstOffset, long lastOffset, int sizeBytes, boolean isAborted) {
         if (size == firstOffsets.length) {
             firstOffsets = Arrays.copyOf(firstOffsets, 2 * size);
@@ -66,20 +67,22 @@ final class FetchedBatches {
         return lastOffsets[size - 1];
     }
 
-    /// The last offset of the batch that has `offset`; `offset` itself when none does.
+    /// Returns the last offset of the batch that contains `offset`, or `offset` itself if no batch
+    /// does.
     long endOfBatchWith(long offset) {
         int index = floor(offset);
         return index >= 0 && offset <= lastOffsets[index] ? lastOffsets[index] : offset;
     }
 
-    /// Where the batch with `offset` begins, or the last one before it; in bytes from the start of
-    /// the first.
+    /// Returns the start of the last batch that starts at or before `offset`, in bytes from the
+    /// start of the first batch.
     int startOfBytes(long offset) {
         int index = floor(offset);
         return index <= 0 ? 0 : ends[index - 1];
     }
 
-    /// Where the last batch ends that begins at or before `offset`; as above.
+    /// Returns the end of the last batch that starts at or before `offset`, in bytes from the start
+    /// of the first batch.
     int endOfBytes(long offset) {
         return ends[Math.max(0, floor(offset))];
     }

@@ -29,7 +29,7 @@ final class GroupConfigs implements Function<String, ShareFetchConfig> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a change makes another object
+    @SuppressWarnings("ReferenceEquality") // A change replaces the object.
     public ShareFetchConfig apply(String groupId) {
         BrokerConfig broker = live.current();
         ConfigsImage image = cluster.image().configs();

@@ -3,8 +3,8 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.OwnedBy;
 import org.jspecify.annotations.Nullable;
 
-/// Records that were handed out together for the first time. One stretch, until a part of them is
-/// treated in another way.
+/// Records that were first delivered together. The batch is a single [Stretch] until the states of
+/// its records diverge.
 @OwnedBy("its InFlightRecords")
 final class InFlightBatch {
     private final long firstOffset;
@@ -29,19 +29,19 @@ final class InFlightBatch {
         return (int) (lastOffset - firstOffset + 1);
     }
 
-    /// The first of them.
+    /// Returns the head of the linked list of ranges.
     Stretch stretches() {
         return stretches;
     }
 
-    /// Joins neighbours that have come into the same state.
+    /// Merges adjacent ranges that have the same state.
     void join() {
         for (Stretch each = stretches; each != null; each = each.next) {
             each.joinNext();
         }
     }
 
-    /// The first record that can be handed out; null when there is none.
+    /// Returns the first range that is available for delivery, or null.
     @Nullable Stretch firstAvailable() {
         for (Stretch each = stretches; each != null; each = each.next) {
             if (each.isAvailable()) {
@@ -51,7 +51,8 @@ final class InFlightBatch {
         return null;
     }
 
-    /// The last record up to which nothing is left to do; one before the first when there is none.
+    /// Returns the last offset up to which all records are settled, or `firstOffset - 1` if the
+    /// first record is not.
     long settledUntil() {
         long until = firstOffset - 1;
         for (Stretch each = stretches; each != null && each.isSettled(); each = each.next) {

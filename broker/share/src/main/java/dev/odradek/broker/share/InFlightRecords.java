@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The window of records that a share group has been delivered and has not settled yet.
+/// The window of records that have been delivered to a share group and are not settled yet.
 /// [Acquisition] and [Settlement] change the states of the records in it.
 ///
 /// ```
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///                     startOffset           endOffset + 1
 /// ```
 ///
-/// Records are kept in the batches of their first delivery, and each batch in stretches of equal
+/// Records are kept in the batches of their first delivery, and each batch in ranges of equal
 /// state, so the cost grows with the number of distinct states, not of records.
 ///
 /// Source: Kafka 4.3.1 SharePartition.
@@ -36,8 +36,9 @@ final class InFlightRecords {
     /// Number of accepted or archived records from the start offset on.
     private int completed;
 
-    /// Inclusive range in which the gaps between loaded batches are of unknown state: the previous
-    /// leader may have delivered those records without writing their state. [#NONE] without gaps.
+    /// The inclusive range in which the gaps between loaded batches have an unknown state: the
+    /// previous leader may have delivered those records without persisting their state. [#NONE] if
+    /// there are no gaps.
     private long unknownFrom = NONE;
 
     private long unknownTo = NONE;
@@ -58,8 +59,7 @@ final class InFlightRecords {
         for (StateBatch batch : written) {
             if (batch.firstOffset() < next || batch.lastOffset() < batch.firstOffset()) {
                 throw new IllegalArgumentException(
-                        "state of the records %d to %d where %d is the next"
-                                .formatted(batch.firstOffset(), batch.lastOffset(), next));
+                        ("State batch for offsets %d to %d is invalid; expected a range starting" + " at or after %d").formatted(batch.firstOffset(), batch.lastOffset(), next));
             }
             if (batch.firstOffset() > next && records.unknownFrom == NONE) {
                 records.unknownFrom = next;
@@ -90,12 +90,12 @@ final class InFlightRecords {
         return endOffset;
     }
 
-    /// Number of accepted or archived records from the start offset on.
+    /// Returns the number of accepted or archived records from the start offset on.
     int completed() {
         return completed;
     }
 
-    /// Number of offsets from the first to the last record in flight, in any state.
+    /// Returns the number of offsets from the first to the last record in flight, in any state.
     int size() {
         return batches.isEmpty() ? 0 : (int) (endOffset - startOffset + 1);
     }
@@ -112,7 +112,7 @@ final class InFlightRecords {
         return batches.get(index);
     }
 
-    /// The batches, in the order of their offsets.
+    /// Returns the batches in offset order.
     Iterable<InFlightBatch> inOrder() {
         return batches;
     }
@@ -130,17 +130,17 @@ final class InFlightRecords {
         endOffset = Math.max(endOffset, last);
     }
 
-    /// @param count records that reached a final state; negative after a rollback
+    /// @param count the number of records that reached a final state; negative after a rollback
     void addCompleted(int count) {
         completed += count;
     }
 
-    /// Notes that records from `offset` on may have become available.
+    /// Records that offsets from `offset` on may have become available.
     void searchAgainFrom(long offset) {
         searchFrom = Math.min(searchFrom, offset);
     }
 
-    /// Offset of the first record that was released or was never delivered.
+    /// Returns the offset of the first record that was released or was never delivered.
     long nextFetchOffset() {
         if (batches.isEmpty()) {
             return endOffset;
@@ -164,21 +164,21 @@ final class InFlightRecords {
         return endOffset + 1;
     }
 
-    /// Whether a fetch can acquire anything: more records may be in flight, or some are to be
-    /// delivered again.
+    /// Whether a fetch can acquire anything: the in-flight limit is not reached, or some records
+    /// await redelivery.
     boolean hasRoom(ShareFetchConfig config) {
         if (size() < config.recordLocksMax() || nextFetchOffset() <= endOffset) {
             return true;
         }
         // No gap is left in the window.
         unknownFrom = NONE;
-        // No acknowledgement will move the start past records that were archived without a
-        // delivery, or were settled under the previous leader.
+        // No acknowledgement will advance the start offset past records that were archived without
+        // a delivery, or were settled under the previous leader.
         return advance() && size() < config.recordLocksMax();
     }
 
-    /// Archives the records that compaction has removed between the offset that was read and the
-    /// first one that was found.
+    /// Archives the records that compaction has removed between the fetch offset and the first
+    /// offset that the read returned.
     void archiveCompacted(long fetchOffset, long foundOffset) {
         if (fetchOffset < foundOffset) {
             completed += archive(fetchOffset, foundOffset - 1, RecordState.AVAILABLE);
@@ -186,14 +186,15 @@ final class InFlightRecords {
         }
     }
 
-    /// Archives just acquired records within `[from, to]` that belong to an aborted transaction.
+    /// Archives the newly acquired records within `[from, to]`, which belong to an aborted
+    /// transaction.
     void archiveAborted(long from, long to) {
         completed += archive(from, to, RecordState.ACQUIRED);
     }
 
     /// Permanently archives the records within `[from, to]` that are in `state`.
     ///
-    /// @param state null for all
+    /// @param state null matches every state
     /// @return the number of archived records
     private int archive(long from, long to, @Nullable RecordState state) {
         int count = 0;
@@ -235,14 +236,14 @@ final class InFlightRecords {
         }
     }
 
-    /// Notes that the gaps before `offset` have been delivered.
+    /// Records that the gaps before `offset` have been delivered.
     void moveUnknown(long offset) {
         if (unknownFrom != NONE) {
             unknownFrom = hasUnknown() && offset <= unknownTo ? offset : NONE;
         }
     }
 
-    /// When the next lock expires; [Long#MAX_VALUE] when nothing is acquired.
+    /// Returns the time at which the next lock expires, or [Long#MAX_VALUE] if nothing is acquired.
     long nextExpiryMs() {
         long next = Long.MAX_VALUE;
         for (InFlightBatch batch : batches) {
@@ -255,9 +256,9 @@ final class InFlightRecords {
         return next;
     }
 
-    /// Moves the start offset past the settled records at the front.
+    /// Advances the start offset past the settled records at the front.
     ///
-    /// @return whether it moved
+    /// @return whether the start offset advanced
     boolean advance() {
         int settled = 0;
         long from = startOffset;
@@ -318,7 +319,8 @@ final class InFlightRecords {
         return true;
     }
 
-    /// Index of the batch with `offset`, or of the last one before it; -1 if all begin later.
+    /// Returns the index of the last batch that starts at or before `offset`, or -1 if all start
+    /// later.
     int floor(long offset) {
         int low = 0;
         int high = batches.size() - 1;

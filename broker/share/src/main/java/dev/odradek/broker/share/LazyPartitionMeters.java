@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// Creates and registers the meters of a share-partition with its first turn, since most partitions
+/// Creates and registers the meters of a share-partition on its first read, because most partitions
 /// are idle.
 @OwnedBy("its share-partition's monitor")
 final class LazyPartitionMeters {

@@ -4,7 +4,7 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
 import org.jspecify.annotations.Nullable;
 
-/// The one timer for all acquisition locks of a share-partition. It fires no later than the
+/// A single timer for all acquisition locks of a share-partition. It fires no later than the
 /// earliest lock expires.
 @OwnedBy("its share-partition's monitor")
 final class LockTimer {

@@ -1,13 +1,13 @@
 package dev.odradek.broker.share;
 
-/// What has become of a record that was handed out. Source: KIP-932.
+/// The delivery state of an in-flight record. Source: KIP-932.
 ///
 /// ```
 ///                 fetched                 accepted
 ///   AVAILABLE -------------> ACQUIRED ----------------> ACKNOWLEDGED
 ///             <-------------          ----------------> ARCHIVED
 ///       released, or its lock             rejected, a gap, or
-///       has expired                       delivered too often
+///       has expired                       delivery limit reached
 /// ```
 enum RecordState {
     AVAILABLE((byte) 0),
@@ -21,24 +21,24 @@ enum RecordState {
         this.id = id;
     }
 
-    /// As the share coordinators keep it.
+    /// Returns the ID under which the share coordinator stores the state.
     byte id() {
         return id;
     }
 
-    /// Whether the record is never handed out again.
+    /// Whether the record will never be delivered again.
     boolean isFinal() {
         return this == ACKNOWLEDGED || this == ARCHIVED;
     }
 
-    /// @throws IllegalArgumentException when no state has that id
+    /// @throws IllegalArgumentException if the ID is unknown
     static RecordState of(byte id) {
         return switch (id) {
             case 0 -> AVAILABLE;
             case 1 -> ACQUIRED;
             case 2 -> ACKNOWLEDGED;
             case 4 -> ARCHIVED;
-            default -> throw new IllegalArgumentException("no record has the state " + id);
+            default -> throw new IllegalArgumentException("Unknown record state ID " + id);
         };
     }
 }

@@ -6,8 +6,9 @@ import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the acquisition of [InFlightRecords]: by an acknowledgement, by a member's departure, or by
-/// the expiry of a lock. Each returns a [StateChange] to write, and then to [#complete].
+/// Ends the acquisition of [InFlightRecords], on an acknowledgement, a member's departure, or the
+/// expiry of a lock. Each operation returns a [StateChange] that the caller writes and then passes
+/// to [#complete].
 ///
 /// Source: Kafka 4.3.1 SharePartition.
 @OwnedBy("its share-partition's monitor")
@@ -15,17 +16,17 @@ final class Settlement {
     /// The result of an acknowledgement.
     sealed interface Outcome {}
 
-    /// @param change to be written and completed, unless it is empty
+    /// @param change the change to write and complete, unless it is empty
     record Accepted(StateChange change) implements Outcome {}
 
-    /// No record has changed its state.
+    /// The acknowledgement was rejected, and no record has changed its state.
     record Rejected(ErrorCode error, String reason) implements Outcome {}
 
     private final InFlightRecords records;
     private final ShareFetchConfig config;
     private final long nowMs;
 
-    /// @param nowMs monotonic time of the operation
+    /// @param nowMs the monotonic time of the operation
     Settlement(InFlightRecords records, ShareFetchConfig config, long nowMs) {
         this.records = records;
         this.config = config;
@@ -126,7 +127,7 @@ final class Settlement {
         return change;
     }
 
-    /// Begins a state transition, which takes effect once it is written.
+    /// Starts a state transition, which takes effect once it is written.
     private void change(Stretch stretch, RecordState state, StateChange change) {
         boolean isGivenUp =
                 state == RecordState.AVAILABLE
@@ -140,7 +141,7 @@ final class Settlement {
 
     /// Commits a change that was written, or rolls back one that could not be written. After a
     /// rollback, records whose locks have expired meanwhile can be delivered again.
-    @SuppressWarnings("ReferenceEquality") // changes are compared by identity
+    @SuppressWarnings("ReferenceEquality") // Changes are compared by identity.
     void complete(StateChange change, boolean isWritten) {
         if (change.isEmpty()) {
             return;
@@ -194,7 +195,7 @@ final class Settlement {
         }
     }
 
-    /// Releases the records whose locks have expired. Takes effect at once, whether or not the
+    /// Releases the records whose locks have expired. Takes effect immediately, whether or not the
     /// change can be written.
     StateChange expire() {
         var change = new StateChange(Stretch.NOBODY);

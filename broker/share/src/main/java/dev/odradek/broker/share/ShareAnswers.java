@@ -13,12 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Puts together what members of share groups are told. They name as many partitions as they like,
-/// so none is searched for among the others.
+/// Builds ShareFetch and ShareAcknowledge responses. A request may name any number of partitions,
+/// so lookups use maps instead of linear searches.
 final class ShareAnswers {
     private ShareAnswers() {}
 
-    /// @param partitions what has come of the reads; gets what has come of the acknowledgements
+    /// @param partitions the fetch results, to which the acknowledgement results are added
     static ShareFetchResponse of(Map<Shared, PartitionData> partitions, List<Result> acknowledged) {
         for (Result each : acknowledged) {
             partitions

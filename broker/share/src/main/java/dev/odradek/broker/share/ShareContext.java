@@ -7,12 +7,12 @@ import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.groups.sharestate.ShareStates;
 import java.util.function.Function;
 
-/// What share-partitions work with.
+/// The dependencies of share-partitions.
 ///
-/// @param timers runs when locks expire
-/// @param workers look for offsets by time, which may wait for a disk
-/// @param states the share coordinators
-/// @param configs what holds for a group now, by its id
+/// @param timers runs acquisition lock expirations
+/// @param workers runs offset lookups by timestamp, which may block on disk I/O
+/// @param states the client of the share coordinators
+/// @param configs returns the current config of a group by its ID
 public record ShareContext(
         Clock clock,
         TaskQueue timers,

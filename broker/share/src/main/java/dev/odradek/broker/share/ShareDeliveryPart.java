@@ -9,7 +9,8 @@ import dev.odradek.broker.replica.PartitionIoPart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.groups.sharestate.ShareStates;
 
-/// Delivers records to the members of share groups, and takes them back when their locks expire.
+/// Delivers records to the members of share groups, and releases them when their acquisition locks
+/// expire.
 public final class ShareDeliveryPart implements NodePart {
     private static final int QUEUE_CAPACITY = 10_000;
 

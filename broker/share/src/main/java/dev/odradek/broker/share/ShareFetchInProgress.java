@@ -14,18 +14,19 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One fetch of a member of a share group, from its first read to its records.
+/// One fetch of a share group member, from its first read to the acquisition of its records.
 ///
 /// ```
-///   start -> read what it has a turn for -> enough -> records are handed out -> answered
+///   start -> read the partitions that grant a turn -> enough -> acquire records -> completed
 ///              ^        | too little
 ///              |        v
-///              +---- waits for a turn, and for a timer
+///              +---- wait for a turn or the timeout
 /// ```
 ///
-/// A read that would have to wait for a disk is done by a worker, and goes on here once it has it.
-/// Partitions in a stalled log directory are left out, if the fetch has others.
-@OwnedBy("the event loop of its connection, and a worker while that reads")
+/// A read that would block on disk I/O is handed to a worker thread, after which the fetch resumes
+/// on its event loop. Partitions in a stalled log directory are skipped if the fetch has other
+/// partitions.
+@OwnedBy("the event loop of its connection, or a worker thread during a read from disk")
 final class ShareFetchInProgress implements ShareReader {
     private static final Path NOWHERE = Path.of("");
 
@@ -38,25 +39,24 @@ final class ShareFetchInProgress implements ShareReader {
     private final TaskQueue loop;
     private final Consumer<List<SharedRead>> answer;
 
-    // The first that was not looked at in this pass.
+    // The index of the next partition to read in this pass.
     private int next;
     private long foundRecords;
     private int foundBytes;
     private @Nullable ScheduledTask timer;
-    // Partitions that could not be read from the beginning. They do not end the wait for the
-    // others,
-    // or their client would ask again at once, for ever.
+    // The number of partitions that had already failed when the wait began. They do not end the
+    // wait for the others, or the client would retry in a tight loop.
     private int failedAtFirst;
-    // Whether the wait for an open partition is over, and counted.
+    // Whether the wait for an open partition has ended and been recorded.
     private boolean isAdmitted;
     private boolean timeIsUp;
     private boolean readingElsewhere;
-    // Read by workers too, to be spared in vain work.
+    // Also read by worker threads, to skip unnecessary reads.
     private volatile boolean answered;
 
-    /// @param bytesMax of all records, apart from a first batch that is larger
-    /// @param bytesMin fewer are worth a wait
-    /// @param waitMsMax 0 for none
+    /// @param bytesMax the maximum size of all records, except that the first batch may be larger
+    /// @param bytesMin the size below which the fetch waits for more records
+    /// @param waitMsMax the maximum wait, or 0 for none
     record Limits(
             String groupId,
             String member,
@@ -65,7 +65,7 @@ final class ShareFetchInProgress implements ShareReader {
             int bytesMin,
             long waitMsMax) {}
 
-    /// @param answer takes the reads with what came of them, on `loop`; none after [#giveUp]
+    /// @param answer receives the completed reads on `loop`, or an empty list after [#giveUp]
     ShareFetchInProgress(
             Limits limits,
             List<SharedRead> reads,
@@ -84,7 +84,7 @@ final class ShareFetchInProgress implements ShareReader {
         this.answer = answer;
     }
 
-    /// On the loop.
+    /// Starts the fetch. Must be called on the event loop.
     void start() {
         read();
     }
@@ -92,12 +92,13 @@ final class ShareFetchInProgress implements ShareReader {
     @Override
     public void onTurn(SharePartition from) {
         if (!loop.tryExecute(this::wake)) {
-            // The connection has ended with its loop.
+            // The event loop has shut down, and the connection with it.
             from.leave(this);
         }
     }
 
-    /// Nobody waits for the records any more. On the loop.
+    /// Cancels the fetch because the response is no longer needed. Must be called on the event
+    /// loop.
     void giveUp() {
         if (!answered) {
             answered = true;
@@ -114,7 +115,7 @@ final class ShareFetchInProgress implements ShareReader {
             return;
         }
         if (answered) {
-            // The turn came too late.
+            // The turn was granted after the fetch completed.
             leave();
         } else {
             read();
@@ -134,7 +135,7 @@ final class ShareFetchInProgress implements ShareReader {
         readHere();
     }
 
-    /// Reads what is in memory, and leaves the first read that is not to a worker.
+    /// Reads the data in the page cache, and hands the first read that needs the disk to a worker.
     private void readHere() {
         while (!ResidentReads.attempt(() -> readOn(_ -> true))) {
             SharedRead cold = reads.get(next);
@@ -148,7 +149,7 @@ final class ShareFetchInProgress implements ShareReader {
         onRead();
     }
 
-    /// Reads the partitions that were not read yet, until there is enough or one is not `allowed`.
+    /// Reads the remaining partitions, until there is enough data or a partition is not `allowed`.
     private void readOn(Predicate<SharedRead> allowed) {
         while (next < reads.size()
                 && foundRecords < limits.wanted().recordsMax()
@@ -162,21 +163,22 @@ final class ShareFetchInProgress implements ShareReader {
         }
     }
 
-    /// @return false when there are no workers any more, and everything was read here
+    /// @return false if the workers have shut down, in which case everything was read on this
+    ///   thread
     private boolean isLeftToWorker(Path directory) {
         readingElsewhere = true;
         if (coldReads.execute(directory, () -> readElsewhere(ColdReads.logDirectory(directory)))) {
             return true;
         }
-        // The node stops.
+        // The node is shutting down.
         readingElsewhere = false;
         readOn(_ -> true);
         return false;
     }
 
-    /// On a worker, which waits only for its own log directory.
+    /// Runs on a worker thread, which blocks only on its own log directory.
     private void readElsewhere(Path logDirectory) {
-        // After a bug, the fetch ends with the records that it has.
+        // After an unexpected exception, the fetch completes with the records read so far.
         Runnable then = this::onRead;
         try {
             if (!answered) {
@@ -195,7 +197,7 @@ final class ShareFetchInProgress implements ShareReader {
                     then.run();
                 });
         if (!isAccepted) {
-            // The connection has ended with its loop.
+            // The event loop has shut down, and the connection with it.
             leave();
         }
     }
@@ -259,7 +261,7 @@ final class ShareFetchInProgress implements ShareReader {
             hasNothing &= each.acquiredCount() == 0 && each.error() == ErrorCode.NONE;
         }
         if (hasNothing && !timeIsUp && limits.waitMsMax() > 0) {
-            // All that was read is archived: what comes after it may be worth more.
+            // Everything that was read is archived. Later records may still be deliverable.
             await();
             return;
         }
@@ -273,11 +275,11 @@ final class ShareFetchInProgress implements ShareReader {
         }
     }
 
-    /// Tells the group's meters what the last pass over the partitions has met with.
+    /// Records the outcome of the last pass over the partitions in the group's meters.
     private void measure() {
         ShareFetchMeters.OfGroup group = meters.groups().get(limits.groupId());
         if (group == null) {
-            // The session has ended.
+            // The session has been closed.
             return;
         }
         int open = 0;

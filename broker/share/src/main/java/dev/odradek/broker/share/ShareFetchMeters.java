@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What is counted of the fetches and acknowledgements of share groups. Source: KIP-1103.
+/// The meters for the fetches and acknowledgements of share groups. Source: KIP-1103.
 ///
 /// Threads: any.
 public final class ShareFetchMeters {
     static final double MICROS_IN_MS = 1000;
 
-    /// Kafka's names for the types of acknowledgements, from [Acknowledgement#ACCEPT] on.
+    /// Kafka's names for the acknowledgement types, starting at [Acknowledgement#ACCEPT].
     public static final List<String> ACK_TYPES = List.of("Accept", "Release", "Reject", "Renew");
 
     private final Clock clock;
@@ -25,11 +25,12 @@ public final class ShareFetchMeters {
     private final Map<String, OfGroup> groups = new ConcurrentHashMap<>();
     private final Map<PartitionKey, SharePartitionMeters> partitions = new ConcurrentHashMap<>();
 
-    /// How much the members of a group are in each other's way. A partition is closed to a fetch
-    /// while its state is loaded, another fetch reads it, or no more records may be in flight.
+    /// The contention among the members of a group. A partition is closed to a fetch while its
+    /// state is loading, another fetch is reading it, or its in-flight limit is reached.
     ///
-    /// @param openPercent how many partitions of each fetch were open to it when it was answered
-    /// @param waits how long each fetch waited until one was open, in ms
+    /// @param openPercent the percentage of each fetch's partitions that were open to it on
+    ///   completion
+    /// @param waits the time that each fetch waited for an open partition, in ms
     public record OfGroup(Histogram openPercent, Histogram waits) {}
 
     public record PartitionKey(String groupId, TopicPartition partition) {}
@@ -44,34 +45,35 @@ public final class ShareFetchMeters {
         evictedSessions = new Meter("evictions", clock);
     }
 
-    /// Records whose acknowledgement has succeeded.
+    /// Returns the meter of successfully acknowledged records.
     ///
     /// @param type one of [#ACK_TYPES]
     public Meter acknowledged(String type) {
         return acknowledged[ACK_TYPES.indexOf(type)];
     }
 
-    /// How long it took from a share-partition's first fetch until it had its state, in ms.
+    /// Returns the time from a share-partition's first fetch until its state was loaded, in ms.
     public Histogram loads() {
         return loads;
     }
 
-    /// Fetches that waited until their time was up.
+    /// Returns the meter of fetches that timed out.
     public Meter expiredFetches() {
         return expiredFetches;
     }
 
-    /// Sessions that ended with their connection.
+    /// Returns the meter of sessions that were evicted because their connection closed.
     public Meter evictedSessions() {
         return evictedSessions;
     }
 
-    /// Those of the groups that have a session here, by id; a view.
+    /// Returns a live view of the meters of the groups that have a session on this broker, by group
+    /// ID.
     public Map<String, OfGroup> groups() {
         return groups;
     }
 
-    /// Those of the share-partitions that had something to read and have not ended; a view.
+    /// Returns a live view of the meters of the open share-partitions that have had data to read.
     public Map<PartitionKey, SharePartitionMeters> partitions() {
         return partitions;
     }
@@ -89,7 +91,7 @@ public final class ShareFetchMeters {
         groups.remove(groupId);
     }
 
-    /// @param batches valid ones
+    /// @param batches validated acknowledgement batches
     void onAcknowledged(List<Acknowledgement> batches) {
         long[] records = new long[Acknowledgement.RENEW + 1];
         for (Acknowledgement each : batches) {

@@ -28,10 +28,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the members of share groups: their sessions, fetches and acknowledgements. Source:
+/// Handles the share sessions, fetches and acknowledgements of share group members. Source:
 /// KIP-932, Kafka 4.3.1 SharePartitionManager.
 ///
-/// Threads: a request runs on the event loop it came in on.
+/// Threads: a request runs on the event loop that received it.
 public final class ShareFetchService {
     private static final byte RECORD_LIMIT = 1;
 
@@ -60,7 +60,7 @@ public final class ShareFetchService {
         this.partitions = new SharePartitions(context, meters);
     }
 
-    /// Fetches that wait for records.
+    /// Returns the fetches that are waiting for records.
     public WaitingRequests waiting() {
         return waiting;
     }
@@ -73,20 +73,20 @@ public final class ShareFetchService {
         return sessions.size();
     }
 
-    /// Partitions that groups read here, each as often as there are groups.
+    /// Returns the number of share-partitions on this broker, one per group and partition.
     int partitions() {
         return partitions.size();
     }
 
-    /// How many partitions the sessions have, together.
+    /// Returns the total number of partitions in all sessions.
     public long sessionPartitions() {
         return sessions.partitions();
     }
 
-    /// Starts to serve a fetch, with the acknowledgements that ride on it.
+    /// Starts handling a fetch and its piggybacked acknowledgements.
     ///
-    /// @param answer takes the response, on the loop of the connection; with an error at its top
-    ///   level when the request as a whole is refused
+    /// @param answer receives the response on the connection's event loop, with a top-level error
+    ///   if the whole request is rejected
     public void fetch(
             RequestContext client,
             ShareFetchRequest request,
@@ -105,7 +105,7 @@ public final class ShareFetchService {
         ShareSessions.Current session;
         if (epoch == ShareSessions.FIRST) {
             if (!open(client.connection(), groupId, memberId, named)) {
-                // Its client would ask again at once.
+                // Delay the error, or the client would retry immediately.
                 client.loop()
                         .schedule(
                                 Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
@@ -176,7 +176,7 @@ public final class ShareFetchService {
         return new ShareFetchResponse().errorCode(error.code());
     }
 
-    /// The answer to one fetch: what was read, and what has come of the acknowledgements.
+    /// Assembles the response to one fetch from the read and acknowledgement results.
     private final class ShareFetchAnswer {
         private final RequestContext client;
         private final String groupId;
@@ -205,7 +205,8 @@ public final class ShareFetchService {
 
         void start(ShareFetchRequest request, List<Shared> read, TopicAccess access) {
             int bytesMax = Math.min(request.maxBytes(), limits.responseBytesMax());
-            // Without the session of a connection nothing would ever end what is opened here.
+            // After the connection has closed, no session would ever close the share-partitions
+            // opened here.
             boolean isGone = !client.connection().isOpen();
             if (isGone || read.isEmpty() || bytesMax <= 0 || request.maxRecords() <= 0) {
                 onRead(List.of());
@@ -246,7 +247,7 @@ public final class ShareFetchService {
             }
         }
 
-        /// On any thread.
+        /// May be called from any thread.
         void acknowledged(List<Result> results) {
             TaskQueue loop = client.loop();
             if (loop.isOwner()) {
@@ -318,9 +319,10 @@ public final class ShareFetchService {
         return context.configs().apply(groupId);
     }
 
-    /// Starts to serve acknowledgements.
+    /// Starts handling a ShareAcknowledge request.
     ///
-    /// @param answer takes the response, on any thread; as that of a fetch
+    /// @param answer receives the response on any thread, with a top-level error if the whole
+    ///   request is rejected
     public void acknowledge(
             RequestContext client,
             ShareAcknowledgeRequest request,
@@ -389,7 +391,7 @@ public final class ShareFetchService {
         };
     }
 
-    /// Why nobody has acquired anything of a partition here.
+    /// Returns the error for a partition that has no share-partition on this broker.
     private ErrorCode missing(Shared wanted) {
         return lookup.find(wanted.topicId(), "", wanted.partition(), true)
                         instanceof PartitionLookup.NotHere(ErrorCode error)
@@ -397,7 +399,7 @@ public final class ShareFetchService {
                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    /// @return false when there are too many
+    /// @return false if the session limit is reached
     private boolean open(
             ConnectionState connection, String groupId, String memberId, List<Shared> partitions) {
         if (sessions.open(groupId, memberId, connection, partitions) == null) {
@@ -416,7 +418,7 @@ public final class ShareFetchService {
         }
     }
 
-    /// Others get what the member had acquired.
+    /// Releases the member's acquired records to the other members.
     private void onClosed(ShareSession ended) {
         String groupId = ended.groupId();
         for (Shared each : ended.partitions(0)) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What share groups read here: Kafka's `ShareGroupMetrics` and `SharePartitionMetrics`.
+/// Registers Kafka's `ShareGroupMetrics` and `SharePartitionMetrics`.
 public final class ShareMetrics {
     private static final String GROUPS = "kafka.server:type=ShareGroupMetrics,name=";
     private static final String SHARE_SESSIONS = "kafka.server:type=ShareSessionCache,name=";

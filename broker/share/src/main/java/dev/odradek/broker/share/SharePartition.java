@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A partition that this broker leads, as one share group reads it.
+/// The state of one share group on a partition that this broker leads.
 ///
 /// ```
 ///   Loading ---------> Active ---------> Closed
-///            state is          led elsewhere, deleted, fenced by
-///            read              the share coordinator, or unused
+///            state is          leadership lost, deleted, fenced by
+///            loaded            the share coordinator, or unused
 /// ```
 ///
 /// Its monitor guards the [InFlightRecords], the [TurnQueue], the [StateWriter], the [LockTimer]
@@ -60,7 +60,7 @@ final class SharePartition implements PartitionListener {
     @GuardedBy("this")
     private boolean isUnused;
 
-    // Written with the monitor, and also read without it.
+    // Written under the monitor, but also read without it.
     private volatile State state = new Loading();
 
     SharePartition(
@@ -92,13 +92,14 @@ final class SharePartition implements PartitionListener {
         return partition;
     }
 
-    /// Whether the state was loaded, even if it has been closed since.
+    /// Whether the state was loaded, even if the share-partition has since been closed.
     boolean isLoaded() {
         State now = state;
         return now instanceof Active || (now instanceof Closed closed && closed.wasLoaded());
     }
 
-    /// The error with which it was closed; NONE while it is loading or active.
+    /// Returns the error with which the share-partition was closed, or NONE while it is loading or
+    /// active.
     ErrorCode closeError() {
         return state instanceof Closed(ErrorCode error, _) ? error : ErrorCode.NONE;
     }
@@ -109,7 +110,8 @@ final class SharePartition implements PartitionListener {
                 && leading.epoch() == leaderEpoch;
     }
 
-    /// The records in flight, to be used with the monitor; null unless it is active.
+    /// Returns the in-flight records, or null unless the share-partition is active. Use them only
+    /// under the monitor.
     @Nullable InFlightRecords records() {
         return state instanceof Active(var records) ? records : null;
     }
@@ -118,10 +120,10 @@ final class SharePartition implements PartitionListener {
         return context.configs().apply(groupId);
     }
 
-    /// Starts to load the state.
+    /// Starts loading the state.
     void load() {
         partition.watch(this);
-        // The leadership may have changed before the watch began.
+        // The leadership may have changed before the listener was registered.
         onChange();
         if (state instanceof Loading) {
             new StateLoader(this, leaderEpoch, context).load(this::activate);
@@ -213,7 +215,7 @@ final class SharePartition implements PartitionListener {
                                 () ->
                                         callback.onResult(
                                                 ErrorCode.INVALID_RECORD_STATE,
-                                                "No record is acquired yet.");
+                                                "No records have been acquired yet.");
                         case Active(var records) ->
                                 switch (settlement(records).acknowledge(member, acknowledgements)) {
                                     case Rejected(var error, var reason) ->
@@ -225,7 +227,7 @@ final class SharePartition implements PartitionListener {
         then.run();
     }
 
-    /// Releases the records that a member has acquired, and calls back once that is written.
+    /// Releases the records that a member has acquired, and calls back once the change is written.
     void release(String member, Callback callback) {
         Runnable then;
         synchronized (this) {
@@ -237,7 +239,7 @@ final class SharePartition implements PartitionListener {
         then.run();
     }
 
-    /// Queues a change, and returns the step that must follow without the monitor.
+    /// Queues a change, and returns the step to run after the monitor is released.
     @GuardedBy("this")
     private Runnable store(StateChange change, Callback callback) {
         if (change.isEmpty()) {
@@ -323,12 +325,12 @@ final class SharePartition implements PartitionListener {
         }
     }
 
-    /// Cancels [#closeWhenIdle], because a member has begun to read.
+    /// Cancels [#closeWhenIdle], because a member has started reading.
     synchronized void use() {
         isUnused = false;
     }
 
-    /// Closes it once no fetch reads or waits and all changes are written.
+    /// Closes the share-partition once no fetch is reading or waiting and all changes are written.
     void closeWhenIdle() {
         synchronized (this) {
             isUnused = true;
@@ -339,7 +341,8 @@ final class SharePartition implements PartitionListener {
         close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
-    /// Closes it, fails the queued changes with `error`, and wakes all waiting fetches.
+    /// Closes the share-partition, fails the queued changes with `error`, and wakes all waiting
+    /// fetches.
     void close(ErrorCode error) {
         List<ShareReader> readers;
         List<Callback> failed;

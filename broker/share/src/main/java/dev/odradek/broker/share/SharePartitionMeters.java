@@ -7,10 +7,10 @@ import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/// What is counted of a partition as one share group reads it. Kafka calls a turn to read the fetch
-/// lock. Source: KIP-1103.
+/// The meters of one share-partition. A turn to read corresponds to Kafka's fetch lock. Source:
+/// KIP-1103.
 ///
-/// Threads: written with the share-partition's monitor, read by any.
+/// Threads: written under the share-partition's monitor, read from any thread.
 public final class SharePartitionMeters {
     private final SharePartition partition;
     private final Clock clock;
@@ -23,7 +23,7 @@ public final class SharePartitionMeters {
     private long turnBeganNanos;
     private long turnEndedNanos;
 
-    /// @param sinceNanos when the share-partition was made
+    /// @param sinceNanos the creation time of the share-partition
     SharePartitionMeters(SharePartition partition, Clock clock, long sinceNanos) {
         this.partition = partition;
         this.clock = clock;
@@ -34,12 +34,12 @@ public final class SharePartitionMeters {
         turnEndedNanos = sinceNanos;
     }
 
-    /// Records from the first one that is not settled to the last one that was handed out.
+    /// Returns the number of records from the first unsettled one to the last delivered one.
     public int inFlightRecords() {
         return count(InFlightRecords::size);
     }
 
-    /// The batches in which these were handed out.
+    /// Returns the number of in-flight batches.
     public int inFlightBatches() {
         return count(InFlightRecords::batchCount);
     }
@@ -51,27 +51,27 @@ public final class SharePartitionMeters {
         }
     }
 
-    /// Records that were not acknowledged in time.
+    /// Returns the meter of records whose acquisition lock expired.
     public Meter expiredLocks() {
         return expiredLocks;
     }
 
-    /// How many records were handed out together for the first time.
+    /// Returns the number of records per batch at first delivery.
     public Histogram batchRecords() {
         return batchRecords;
     }
 
-    /// How long turns took, in ms.
+    /// Returns the duration of turns, in ms.
     public Histogram turns() {
         return turns;
     }
 
-    /// How much each turn took of the time since the one before had ended.
+    /// Returns the duration of each turn as a percentage of the time since the previous turn ended.
     public Histogram turnPercent() {
         return turnPercent;
     }
 
-    /// A turn begins, or goes on.
+    /// Records the start of a turn, unless one is in progress.
     void onTurn() {
         if (!isInTurn) {
             isInTurn = true;

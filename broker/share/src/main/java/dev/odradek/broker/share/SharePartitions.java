@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that share groups read here: one [SharePartition] for each group and partition,
-/// from its first fetch until it is closed.
+/// The share-partitions on this broker: one [SharePartition] for each group and partition, from its
+/// first fetch until it is closed.
 ///
 /// Threads: any.
 final class SharePartitions {
@@ -32,14 +32,14 @@ final class SharePartitions {
         return known.size();
     }
 
-    /// The partition as the group reads it; null where it does not.
+    /// Returns the share-partition of a group and partition, or null if it is not open.
     @Nullable SharePartition find(String groupId, Uuid topicId, int partition) {
         return known.get(new Key(groupId, topicId, partition));
     }
 
-    /// As above; from now on it does.
+    /// Returns the share-partition of a group and partition, and opens it if necessary.
     ///
-    /// @return null when this broker does not lead the partition
+    /// @return null if this broker does not lead the partition
     @Nullable SharePartition open(String groupId, Partition partition) {
         Key key = Key.of(groupId, partition);
         while (true) {
@@ -69,7 +69,8 @@ final class SharePartitions {
         known.remove(Key.of(closed.groupId(), closed.partition()), closed);
     }
 
-    /// No member of the group is connected any more.
+    /// Closes the group's share-partitions once they are idle. Called when the group has no
+    /// connected members left.
     void closeWhenIdle(String groupId) {
         known.forEach((key, partition) -> {
             if (key.groupId().equals(groupId)) {

@@ -10,9 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What the broker remembers of a member of a share group from one request to the next: which
-/// partitions it reads.
-@OwnedBy("its own monitor, which ShareSessions takes")
+/// A share session: the partitions that a share group member fetches, retained between its
+/// requests.
+@OwnedBy("its own monitor, which ShareSessions acquires")
 final class ShareSession {
     private final String groupId;
     private final String memberId;
@@ -22,7 +22,7 @@ final class ShareSession {
     private int epoch = 1;
     private boolean hasEnded;
 
-    /// A partition, as clients name it.
+    /// A partition as identified in requests, by topic ID and index.
     record Shared(Uuid topicId, int partition) {}
 
     ShareSession(
@@ -42,17 +42,17 @@ final class ShareSession {
         return memberId;
     }
 
-    /// That which it ends with.
+    /// Returns the connection whose closing ends the session.
     ConnectionState connection() {
         return connection;
     }
 
-    /// Of the next request.
+    /// Returns the epoch expected in the next request.
     int epoch() {
         return epoch;
     }
 
-    /// The partitions do not change after this.
+    /// Closes the session. Its partitions do not change afterwards.
     void end() {
         hasEnded = true;
     }
@@ -75,12 +75,13 @@ final class ShareSession {
         forgotten.forEach(unreported::remove);
     }
 
-    /// Partitions that no response has included since they were added, or since their last error.
+    /// Returns the partitions that no response has included since they were added, or since their
+    /// last error.
     Set<Shared> unreported() {
         return unreported.isEmpty() ? Set.of() : new HashSet<>(unreported);
     }
 
-    /// Notes that a response includes a partition.
+    /// Records that a response includes a partition.
     void onReported(Shared partition, boolean hasError) {
         if (!hasError) {
             unreported.remove(partition);
@@ -89,7 +90,7 @@ final class ShareSession {
         }
     }
 
-    /// How many partitions there would be with these.
+    /// Returns the number of partitions that the session would have after adding `added`.
     long sizeWith(List<Shared> added) {
         return partitions.size()
                 + added.stream().filter(each -> !partitions.contains(each)).distinct().count();
@@ -99,7 +100,7 @@ final class ShareSession {
         return partitions.size();
     }
 
-    /// In an order that gives each of them its turn to be the first.
+    /// Returns the partitions rotated by `turn`, so that each in turn is read first.
     List<Shared> partitions(int turn) {
         var ordered = new ArrayList<>(partitions);
         if (turn > 0 && ordered.size() > 1) {

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of all members of share groups that fetch from this broker, bounded in number. A
-/// session begins with epoch 0 and ends with epoch -1, with its connection, or when its member
-/// begins another. Source: KIP-932, Kafka's ShareSessionCache.
+/// A bounded cache of the share sessions on this broker. A session opens with epoch 0. It closes
+/// with epoch -1, with its connection, or when its member opens another. Source: KIP-932, Kafka's
+/// ShareSessionCache.
 ///
 /// Thread-safe. Opening and closing a session take this object's monitor; a request within a
 /// session takes only the session's.
@@ -20,23 +20,24 @@ final class ShareSessions {
     static final int FIRST = 0;
     static final int LAST = -1;
 
-    /// As many as a node is made for. Topics that do not exist count as well: a client may know of
-    /// new ones first.
+    /// The partition limit of a session, which equals the number of partitions that a node is
+    /// designed for. Unknown topics count too, because a client may learn of new topics before this
+    /// broker does.
     static final int PARTITIONS_MAX = 100_000;
 
     private final int sessionsMax;
     private final ShareFetchMeters meters;
     private final Map<Key, ShareSession> sessions = new ConcurrentHashMap<>();
     private final Map<String, Integer> members = new ConcurrentHashMap<>();
-    // Those that had a session, until they end.
+    // The open connections that have had a session.
     private final Set<ConnectionState> connections = ConcurrentHashMap.newKeySet();
 
     private record Key(String groupId, String memberId) {}
 
-    /// What comes of a request's epoch.
+    /// The result of validating a request's session epoch.
     sealed interface Outcome {}
 
-    /// @param partitions what the session reads now, as it is to be read
+    /// @param partitions the session's partitions, in read order
     /// @param unreported see [ShareSession#unreported]
     record Current(List<Shared> partitions, Set<Shared> unreported) implements Outcome {}
 
@@ -52,7 +53,7 @@ final class ShareSessions {
         return sessions.size();
     }
 
-    /// How many partitions they have, together.
+    /// Returns the total number of partitions in all sessions.
     long partitions() {
         long partitions = 0;
         for (ShareSession session : sessions.values()) {
@@ -63,9 +64,9 @@ final class ShareSessions {
         return partitions;
     }
 
-    /// Begins a session, in place of the member's last one.
+    /// Opens a session, replacing the member's previous one.
     ///
-    /// @return null when there are too many
+    /// @return null if the session limit is reached
     synchronized @Nullable ShareSession open(
             String groupId, String memberId, ConnectionState connection, List<Shared> partitions) {
         var key = new Key(groupId, memberId);
@@ -81,7 +82,8 @@ final class ShareSessions {
         return session;
     }
 
-    /// Goes on with a session: checks the epoch of a request, and takes what is new.
+    /// Validates the epoch of a request against its session, and applies the added and forgotten
+    /// partitions.
     Outcome use(
             String groupId,
             String memberId,
@@ -116,7 +118,7 @@ final class ShareSessions {
         return new Current(session.partitions(epoch), session.unreported());
     }
 
-    /// Notes the partitions of a fetch response.
+    /// Records the partitions included in a fetch response.
     void onReported(String groupId, String memberId, Map<Shared, PartitionData> partitions) {
         ShareSession session = sessions.get(new Key(groupId, memberId));
         if (session != null) {
@@ -127,19 +129,19 @@ final class ShareSessions {
         }
     }
 
-    /// Ends a session; null when there is none.
+    /// Closes a member's session and returns it, or returns null if the member has none.
     synchronized @Nullable ShareSession close(String groupId, String memberId) {
         return remove(new Key(groupId, memberId));
     }
 
-    /// Notes that a connection has sessions.
+    /// Records that a connection has sessions.
     ///
-    /// @return false when that is known
+    /// @return false if the connection was already recorded
     boolean watch(ConnectionState connection) {
         return connections.add(connection);
     }
 
-    /// Ends the sessions of a connection that has ended.
+    /// Closes the sessions of a closed connection.
     synchronized List<ShareSession> close(ConnectionState connection) {
         connections.remove(connection);
         List<ShareSession> ended =

@@ -6,7 +6,7 @@ import dev.odradek.log.OffsetForTime;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import java.time.Duration;
 
-/// Where a share group begins to read a partition that it has never read
+/// Finds the offset at which a share group starts on a partition that it has never read
 /// (`share.auto.offset.reset`).
 final class ShareStart {
     private static final String BY_DURATION = "by_duration:";
@@ -14,9 +14,9 @@ final class ShareStart {
 
     private ShareStart() {}
 
-    /// May read the log: not for an event loop.
+    /// Finds the start offset. May read the log, so it must not be called on an event loop.
     ///
-    /// @param reset `earliest`, `latest`, or `by_duration:` and a duration as ISO 8601 has it
+    /// @param reset `earliest`, `latest`, or `by_duration:` followed by an ISO 8601 duration
     /// @param nowMs epoch ms
     static OffsetQuery find(Partition partition, String reset, long nowMs) {
         return switch (reset) {
@@ -26,7 +26,7 @@ final class ShareStart {
                 Duration back = Duration.parse(reset.substring(BY_DURATION.length()));
                 boolean isAll = back.compareTo(Duration.ofMillis(nowMs)) >= 0;
                 OffsetQuery found = find(partition, isAll ? 0 : nowMs - back.toMillis());
-                // All records are older.
+                // All records are older than the duration.
                 yield found instanceof OffsetQuery.Found(long offset, _, _) && offset < 0
                         ? find(partition, OffsetForTime.LATEST)
                         : found;

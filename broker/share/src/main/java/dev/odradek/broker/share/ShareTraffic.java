@@ -11,13 +11,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Counts a request of a share group once for each of its topics, as Kafka does. Partitions without
-/// a replica here, and those that the member must not read, do not count.
+/// Counts a share group request once for each of its topics, as Kafka does. Partitions without a
+/// local replica, and those that the member is not authorized to read, are not counted.
 final class ShareTraffic {
     private final PartitionLookup lookup;
     private final TopicAccess access;
 
-    /// @param access that of the request
+    /// @param access the authorization results of the request
     ShareTraffic(PartitionLookup lookup, TopicAccess access) {
         this.lookup = lookup;
         this.access = access;

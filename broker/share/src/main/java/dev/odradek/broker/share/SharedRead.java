@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What one fetch does with one partition: takes its turn, reads, and has the records handed out.
+/// The work of one fetch on one partition: takes a turn, reads the log, and acquires the records.
 @OwnedBy("its fetch")
 final class SharedRead {
     private static final Logger log = LoggerFactory.getLogger(SharedRead.class);
@@ -38,7 +38,7 @@ final class SharedRead {
     private FetchedBatches batches = new FetchedBatches();
     private List<AcquiredRecords> acquired = List.of();
 
-    /// @param source null when there is none, for the reason that `error` gives
+    /// @param source the share-partition, or null if it is unavailable for the reason in `error`
     SharedRead(Shared named, @Nullable SharePartition source, ErrorCode error) {
         this.named = named;
         this.source = source;
@@ -49,37 +49,38 @@ final class SharedRead {
         return named;
     }
 
-    /// False when the fetch was kept from reading, the last time that it tried.
+    /// Returns false if the fetch was not allowed to read on its last attempt.
     boolean isOpen() {
         return !isClosed && error == ErrorCode.NONE;
     }
 
-    /// Whether the group's state of the partition is loaded.
+    /// Whether the state of the share-partition is loaded.
     boolean isReady() {
         return error == ErrorCode.NONE && source != null && source.isLoaded();
     }
 
-    /// Why nothing can be read; NONE when it can.
+    /// Returns the error that prevents reading, or NONE.
     ErrorCode error() {
         return error;
     }
 
-    /// Whether its client has to do something about it, and should know at once.
+    /// Whether there is an error that the client must act on, and that should be returned
+    /// immediately.
     boolean hasFailed() {
         return error != ErrorCode.NONE && error != ErrorCode.OFFSET_NOT_AVAILABLE;
     }
 
-    /// Whose disk a read would wait for; null when there is nothing to read.
+    /// Returns the partition whose log is read, or null if there is nothing to read.
     @Nullable Partition partition() {
         return source == null ? null : source.partition();
     }
 
-    /// Bytes that were read.
+    /// Returns the number of bytes read.
     int sizeBytes() {
         return slice == null ? 0 : slice.sizeBytes();
     }
 
-    /// Records that were read, most of which can be handed out.
+    /// Returns the number of records read, most of which can be acquired.
     long recordCount() {
         return batches.isEmpty() || turn == null
                 ? 0
@@ -94,11 +95,11 @@ final class SharedRead {
         return (int) count;
     }
 
-    /// Reads, if it is the reader's turn or nobody else's.
+    /// Reads the log, if the reader has the turn or no other reader has it.
     ///
-    /// @param atLeastOneBatch even if that is larger than `bytesMax`
-    /// @throws dev.odradek.base.disk.NotResidentException as a read in an attempt does; it can be
-    ///   called again then
+    /// @param atLeastOneBatch whether to read the first batch even if it exceeds `bytesMax`
+    /// @throws dev.odradek.base.disk.NotResidentException if a non-blocking read needs the disk;
+    ///   the call can then be repeated
     void read(ShareReader reader, Wanted wanted, int bytesMax, boolean atLeastOneBatch) {
         SharePartition shared = source;
         isSkipped = false;
@@ -118,11 +119,11 @@ final class SharedRead {
                 again = !read(shared, turn, wanted, bytesMax, atLeastOneBatch);
             } catch (LogFailureException | IOException e) {
                 log.error(
-                        "{} cannot be read: {}", shared.partition().topicPartition(), e.toString());
+                        "Failed to read {} for a share fetch: {}", shared.partition().topicPartition(), e.toString());
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             }
             if (!shared.isLed()) {
-                // What was read may be of a log that was truncated meanwhile.
+                // The log may have been truncated during the read.
                 error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
             }
         }
@@ -131,7 +132,7 @@ final class SharedRead {
         }
     }
 
-    /// @return false when the log has lost what was to be read
+    /// @return false if the fetch offset is out of range
     private boolean read(
             SharePartition shared, Turn turn, Wanted wanted, int bytesMax, boolean atLeastOneBatch)
             throws IOException {
@@ -161,7 +162,7 @@ final class SharedRead {
         return true;
     }
 
-    /// Looks for the bounds of batches, as far as records may be handed out.
+    /// Finds the batch boundaries, up to the last record that could be acquired.
     private static FetchedBatches scan(LogSlice slice, Turn turn, Wanted wanted)
             throws IOException {
         var found = new FetchedBatches();
@@ -183,7 +184,7 @@ final class SharedRead {
         return found;
     }
 
-    /// Old formats only tell the last offset.
+    /// Returns the first offset of a batch. The header of a legacy batch has only the last offset.
     private static long firstOffset(RecordBatchView batch, FetchedBatches before, Turn turn) {
         if (batch.magic() == BatchLayout.MAGIC) {
             return batch.baseOffset();
@@ -209,9 +210,9 @@ final class SharedRead {
         return false;
     }
 
-    /// Has the records handed out that were read, and ends the turn.
+    /// Acquires the records that were read, and ends the turn.
     ///
-    /// @param wanted what is left for this partition
+    /// @param wanted the limits that remain for this partition
     void acquire(ShareReader reader, String member, Wanted wanted) {
         if (source != null && turn != null) {
             if (!batches.isEmpty() && error == ErrorCode.NONE) {
@@ -224,7 +225,7 @@ final class SharedRead {
         }
     }
 
-    /// Gives back what was read, and the turn, and waits for another.
+    /// Releases the slice and the turn, and waits for another turn.
     void await(ShareReader reader) {
         Seen seen = turn == null ? Seen.NOTHING : turn.seen();
         release();
@@ -234,14 +235,14 @@ final class SharedRead {
         }
     }
 
-    /// Gives up the turn without waiting for another, until the next [#read].
+    /// Releases the turn without waiting for another, until the next [#read].
     void skip(ShareReader reader) {
         leave(reader);
         turn = null;
         isSkipped = true;
     }
 
-    /// Gives back what was read, and the turn.
+    /// Releases the slice and the turn.
     void leave(ShareReader reader) {
         release();
         if (source != null) {
@@ -257,9 +258,10 @@ final class SharedRead {
         batches = new FetchedBatches();
     }
 
-    /// What the member is told; null when there is nothing to tell. The records are the caller's.
+    /// Builds the partition's response, or returns null if there is nothing to report. The caller
+    /// takes ownership of the records.
     ///
-    /// @param reportsEmpty whether a partition that is ready is included even without records
+    /// @param reportsEmpty whether a loaded partition is included even without records
     @Nullable PartitionData answer(boolean reportsEmpty) {
         LogSlice found = slice;
         boolean isEmpty = error == ErrorCode.NONE && (acquired.isEmpty() || found == null);

@@ -4,12 +4,12 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest.StateBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// New states of records, which the share coordinator is to keep.
+/// A set of record state transitions to be persisted by the share coordinator.
 final class StateChange {
     private final String member;
     private final List<StateBatch> batches = new ArrayList<>(1);
 
-    /// @param member who had acquired the records
+    /// @param member the member that had acquired the records
     StateChange(String member) {
         this.member = member;
     }
@@ -18,7 +18,7 @@ final class StateChange {
         return member;
     }
 
-    /// What is to be written, in the order in which it changed.
+    /// Returns the state batches to write, in the order in which they changed.
     List<StateBatch> batches() {
         return batches;
     }

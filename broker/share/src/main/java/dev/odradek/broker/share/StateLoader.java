@@ -35,9 +35,9 @@ final class StateLoader {
         this.context = context;
     }
 
-    /// Reads the state as it is stored.
+    /// Reads the stored state.
     ///
-    /// @param then also gets errors
+    /// @param then receives the result, including errors
     void read(Consumer<PartitionResult> then) {
         Partition partition = owner.partition();
         context.states()
@@ -46,7 +46,7 @@ final class StateLoader {
                         response -> then.accept(StateMessages.result(response, partition)));
     }
 
-    /// @param onLoaded gets the stored state and its records; on a failure the owner is closed
+    /// @param onLoaded receives the stored state and its records; on failure the owner is closed
     ///   instead
     void load(BiConsumer<StoredState, InFlightRecords> onLoaded) {
         read(state -> {
@@ -75,7 +75,7 @@ final class StateLoader {
                         }
                     });
         } catch (QueueClosedException e) {
-            // The node is stopping.
+            // The node is shutting down.
             owner.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
     }
@@ -83,7 +83,7 @@ final class StateLoader {
     private void storeStart(
             PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
         if (owner.closeError() != ErrorCode.NONE) {
-            // A successor may already deliver records from an earlier offset.
+            // A successor may already be delivering records from an earlier offset.
             return;
         }
         Partition partition = owner.partition();

@@ -9,8 +9,8 @@ import dev.odradek.wire.message.WriteShareGroupStateRequest;
 import dev.odradek.wire.message.WriteShareGroupStateResponse;
 import java.util.List;
 
-/// What a share-partition and the share coordinators tell each other. Source: Kafka 4.3.1
-/// SharePartition.
+/// Builds the requests of a share-partition to the share coordinator, and interprets the responses.
+/// Source: Kafka 4.3.1 SharePartition.
 final class StateMessages {
     /// The start offset of a partition that the group has never read.
     static final long NO_OFFSET = -1;
@@ -29,7 +29,8 @@ final class StateMessages {
         return request;
     }
 
-    /// Stores the start offset of a partition that the group has never read.
+    /// Builds the request that stores the start offset of a partition that the group has never
+    /// read.
     static WriteShareGroupStateRequest writeStart(
             String groupId,
             Partition partition,
@@ -45,7 +46,7 @@ final class StateMessages {
                 List.of());
     }
 
-    /// @param changes in the order in which they were made
+    /// @param changes the changes, in the order in which they were made
     static WriteShareGroupStateRequest write(
             String groupId,
             Partition partition,
@@ -68,7 +69,7 @@ final class StateMessages {
         return request;
     }
 
-    /// What an answer says of the partition; UNKNOWN_SERVER_ERROR when it says nothing.
+    /// Returns the partition's result in a read response, or UNKNOWN_SERVER_ERROR if it is missing.
     static ReadShareGroupStateResponse.PartitionResult result(
             ReadShareGroupStateResponse answer, Partition partition) {
         for (var topic : answer.results()) {
@@ -82,7 +83,8 @@ final class StateMessages {
                 .errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
     }
 
-    /// As above.
+    /// Returns the partition's result in a write response, or UNKNOWN_SERVER_ERROR if it is
+    /// missing.
     static WriteShareGroupStateResponse.PartitionResult result(
             WriteShareGroupStateResponse answer, Partition partition) {
         for (var topic : answer.results()) {
@@ -101,7 +103,7 @@ final class StateMessages {
                 && partition.topicId().equals(topicId);
     }
 
-    /// What members are told of a share coordinator's error.
+    /// Maps a share coordinator error to the error returned to members.
     static ErrorCode forClients(ErrorCode error) {
         return switch (error) {
             case NONE, GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION -> error;
@@ -112,8 +114,8 @@ final class StateMessages {
         };
     }
 
-    /// The same for a fetch: its client takes some errors for a bug, where it only has to ask
-    /// again.
+    /// Maps an error for a fetch response. Clients treat some errors as fatal there, although a
+    /// retry would succeed.
     static ErrorCode forFetches(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE, GROUP_ID_NOT_FOUND -> ErrorCode.OFFSET_NOT_AVAILABLE;

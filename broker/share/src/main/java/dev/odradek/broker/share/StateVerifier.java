@@ -8,8 +8,9 @@ import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
 /// Detects that the stored state of a share-partition was reset or deleted since it was loaded.
 ///
 /// Leaders are not notified of that, and a member that leaves the group can keep its session, and
-/// with it the old state in memory. A write would be fenced, but an idle partition has none. So the
-/// state is read again, and compared with what the share coordinator has confirmed.
+/// with it the old state in memory. A write would be fenced, but an idle partition does not write.
+/// The state is therefore read again and compared with the last state that the share coordinator
+/// confirmed.
 @OwnedBy("its share-partition's monitor")
 final class StateVerifier {
     /// The state is verified if the share coordinator has not confirmed it for this long.
@@ -95,7 +96,7 @@ final class StateVerifier {
         owner.wakeNext();
     }
 
-    /// Whether a start offset is one that this leader has not reached.
+    /// Whether `startOffset` is ahead of this leader's start offset.
     private boolean isAhead(long startOffset) {
         synchronized (owner) {
             InFlightRecords records = owner.records();

@@ -3,7 +3,7 @@ package dev.odradek.broker.share;
 import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
 import dev.odradek.wire.message.WriteShareGroupStateRequest;
 
-/// A lower bound of the state that the share coordinator has confirmed. Both offsets only grow,
+/// A lower bound on the state that the share coordinator has confirmed. Both offsets only grow,
 /// until the group's offsets are reset or deleted.
 ///
 /// @param endOffset the offset after the last record with a stored state, at least `startOffset`
@@ -18,7 +18,7 @@ record StoredState(int stateEpoch, long startOffset, long endOffset) {
         return new StoredState(read.stateEpoch(), read.startOffset(), endOffset);
     }
 
-    /// The state after a successful write.
+    /// Returns the state after a successful write of `request`.
     StoredState after(WriteShareGroupStateRequest request) {
         var written = request.topics().getFirst().partitions().getFirst();
         long end = Math.max(endOffset, written.startOffset());

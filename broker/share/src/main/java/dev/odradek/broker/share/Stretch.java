@@ -4,11 +4,11 @@ import dev.odradek.base.check.OwnedBy;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Neighbouring records of a batch that are in the same state; the batch links its stretches in the
-/// order of their offsets.
+/// A range of consecutive records in a batch that have the same state. The ranges of a batch are
+/// linked in offset order.
 @OwnedBy("its InFlightRecords")
 final class Stretch {
-    /// Of records that nobody has acquired.
+    /// The member ID of records that are not acquired.
     static final String NOBODY = "";
 
     long firstOffset;
@@ -17,13 +17,13 @@ final class Stretch {
     int deliveryCount;
     String member = NOBODY;
 
-    /// Until when `member` has them; 0 when nobody does.
+    /// The time at which the acquisition lock of `member` expires, or 0 if there is no lock.
     long lockedUntilMs;
 
-    /// What has brought them into their state and is not written yet; null when all is written.
+    /// The unwritten change that produced the current state, or null if the state has been written.
     @Nullable StateChange change;
 
-    /// Whether they stay archived, even if `change` cannot be written.
+    /// Whether the records stay archived even if `change` cannot be written.
     boolean isArchivedForGood;
 
     @Nullable Stretch next;
@@ -39,7 +39,7 @@ final class Stretch {
         return (int) (lastOffset - firstOffset + 1);
     }
 
-    /// Whether they can be handed out.
+    /// Whether the records can be delivered.
     boolean isAvailable() {
         return state == RecordState.AVAILABLE && change == null;
     }
@@ -48,7 +48,7 @@ final class Stretch {
         return state.isFinal() && change == null;
     }
 
-    /// The part of it within `[from, to]`, which must not be empty, as a stretch of its own.
+    /// Splits off and returns the part of this range within `[from, to]`, which must not be empty.
     Stretch within(long from, long to) {
         Stretch part = this;
         if (firstOffset < from) {
@@ -72,8 +72,8 @@ final class Stretch {
         next = rest;
     }
 
-    /// Takes the next ones in while they are in the same state.
-    @SuppressWarnings("ReferenceEquality") // that very change
+    /// Merges the following ranges into this one while they have the same state.
+    @SuppressWarnings("ReferenceEquality") // Changes are compared by identity.
     void joinNext() {
         for (Stretch other = next;
                 other != null

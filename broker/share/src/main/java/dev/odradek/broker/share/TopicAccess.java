@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// What a member may read of the topics that it names, or that its session has.
+/// A member's read authorization for the topics in its request or session.
 final class TopicAccess {
     private final Map<Uuid, ErrorCode> refusals;
 
@@ -19,9 +19,10 @@ final class TopicAccess {
         this.refusals = refusals;
     }
 
-    /// Finds out.
+    /// Authorizes the topics of `partitions`.
     ///
-    /// @param then told on `loop`, before this returns where nobody has to be asked who takes time
+    /// @param then called on `loop`; before this method returns, unless a blocking authorizer has
+    ///   to be consulted
     static void find(
             FetchRights rights,
             List<Shared> partitions,
@@ -50,7 +51,7 @@ final class TopicAccess {
         return new FetchKey(partition.topicId(), "", partition.partition());
     }
 
-    /// Why a partition must not be read; NONE when it may.
+    /// Returns the error that denies access to a partition, or NONE if reading is allowed.
     ErrorCode refusal(Shared partition) {
         return refusals.getOrDefault(partition.topicId(), ErrorCode.NONE);
     }

@@ -30,17 +30,17 @@ final class TurnQueue {
         this.meters = meters;
     }
 
-    /// Whether any reader may be waiting. Needs no monitor.
+    /// Whether any reader may be waiting. May be called without the monitor.
     boolean isAwaited() {
         return isAwaited;
     }
 
-    /// Whether no reader has the turn or waits for it.
+    /// Whether no reader has the turn or is waiting for it.
     boolean isIdle() {
         return reading == null && waiting.isEmpty();
     }
 
-    /// Gives the turn to the reader if it is free, or already the reader's, and there are records
+    /// Grants the turn to the reader if it is free or already the reader's, and there are records
     /// to deliver.
     Admission request(ShareReader reader) {
         InFlightRecords records = owner.records();
@@ -49,7 +49,8 @@ final class TurnQueue {
         }
         ShareFetchConfig config = owner.config();
         if (!hasMore(records, config)) {
-            // A reader that tries again, for example after the log start has moved, holds the turn.
+            // A reader that retries, for example after the log start offset has advanced, still
+            // holds the turn.
             endTurn(reader);
             boolean isFull = records.size() > 0 && records.size() >= config.recordLocksMax();
             return isFull ? NoTurn.CLOSED : NoTurn.NOTHING_TO_READ;
@@ -73,7 +74,7 @@ final class TurnQueue {
 
     /// Queues a reader until the progress differs from `seen`.
     ///
-    /// @return as [#next]
+    /// @return the same as [#next]
     @Nullable ShareReader await(ShareReader reader, Seen seen) {
         waiting.put(reader, seen);
         // Set before the log end is read, so that a concurrent append cannot miss the reader.
@@ -92,10 +93,10 @@ final class TurnQueue {
         changes++;
     }
 
-    /// Gives a free turn to the first waiting reader that has not seen the current progress, if
+    /// Grants a free turn to the first waiting reader that has not seen the current progress, if
     /// there are records to deliver.
     ///
-    /// @return the reader to wake; null if there is none
+    /// @return the reader to wake, or null
     @Nullable ShareReader next() {
         ShareReader next = isFree() && !waiting.isEmpty() ? firstToGain() : null;
         if (next != null) {
