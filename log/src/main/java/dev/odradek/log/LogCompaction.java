@@ -19,9 +19,9 @@ import java.util.Map;
 ///
 /// | step | durable before the next step | result of a crash |
 /// | --- | --- | --- |
-/// | write the new segment as `.cleaned` | content and names | old segments; `.cleaned` is deleted |
-/// | rename its files to `.swap` | names | old segments if any file is still `.cleaned`, else the new one |
-/// | rename the old segments to `.deleted` | names | new segment; the old ones are deleted, then it is renamed |
+/// | write the `.cleaned` segment | content and names | old segments; `.cleaned` is deleted |
+/// | rename its files to `.swap` | names | old segments while any file is still `.cleaned` |
+/// | rename the old segments to `.deleted` | names | new segment; startup completes the swap |
 /// | drop the `.swap` suffix | names | new segment |
 ///
 /// Source of the names: Kafka 4.3.1 LocalLog.replaceSegments.

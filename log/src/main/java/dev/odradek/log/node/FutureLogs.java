@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// | step | durable before the next step | result of a crash |
 /// | --- | --- | --- |
-/// | append the last records to the future log and close it cleanly | everything | both logs; copying resumes |
-/// | rename the source directory to `-delete` | the name | only the complete future log, which is promoted |
+/// | complete and close the future log | everything | both logs; copying resumes |
+/// | rename the source directory to `-delete` | the name | the future log is promoted |
 /// | rename the future directory to the partition's name | the name | the new log |
 ///
 /// At most one directory has the partition's name at any time; Kafka would refuse to start with

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// | file | meaning | action |
 /// | --- | --- | --- |
 /// | `.deleted` | awaiting deletion | delete it |
-/// | `.cleaned` | cleaning was in progress | delete the incomplete `.swap` files at or above its offset, then the file |
+/// | `.cleaned` | cleaning was in progress | delete `.swap` files from its offset on, then it |
 /// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
 /// | index without a segment | a deletion was interrupted | delete it |
 ///
