@@ -24,8 +24,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates and private keys as text, in files or in a value of the properties, where an entry
-/// may be one long line:
+/// Parses PEM certificates and private keys, from a file or from a config value, where an entry may
+/// be one long line:
 ///
 /// ```
 /// anything -----BEGIN label----- [name: value]* base64 -----END label----- anything
@@ -41,17 +41,17 @@ public final class Pem {
     private static final List<String> KEY_ALGORITHMS =
             List.of("RSA", "EC", "DSA", "EdDSA", "RSASSA-PSS");
 
-    /// The name that EncryptedPrivateKeyInfo gives to all of PKCS #5 version 2.
+    /// The name that EncryptedPrivateKeyInfo reports for every PKCS #5 version 2 scheme.
     private static final String PBES2 = "PBES2";
 
     private Pem() {}
 
     private record Entry(String label, byte[] content) {}
 
-    /// The certificates in `text`, in its order.
+    /// Returns the certificates in `text`, in order.
     ///
-    /// @throws CertificateException when one cannot be read or there is none, with the reason for
-    ///   people
+    /// @throws CertificateException if a certificate cannot be parsed or there is none; the message
+    ///   is meant for operators
     public static List<Certificate> certificates(String text) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<Certificate> certificates = new ArrayList<>();
@@ -61,20 +61,22 @@ public final class Pem {
                         factory.generateCertificate(new ByteArrayInputStream(entry.content())));
             } catch (CertificateException _) {
                 throw new CertificateException(
-                        "certificate " + (certificates.size() + 1) + " in it is damaged");
+                        "certificate " + (certificates.size() + 1) + " is corrupt");
             }
         }
         if (certificates.isEmpty()) {
-            throw new CertificateException("it has no BEGIN CERTIFICATE");
+            throw new CertificateException("no BEGIN CERTIFICATE entry found");
         }
         return certificates;
     }
 
-    /// The one private key in `text`, in PKCS #8. Its content counts, whatever its label says.
+    /// Returns the single PKCS #8 private key in `text`. The format is detected from the content,
+    /// not from the label.
     ///
-    /// @param password of an encrypted key
-    /// @param passwordSetting that has the password, for people
-    /// @throws GeneralSecurityException when it cannot be read, with the reason for people
+    /// @param password the password of an encrypted key
+    /// @param passwordSetting the setting that holds the password, for error messages
+    /// @throws GeneralSecurityException if the key cannot be read; the message is meant for
+    ///   operators
     public static PrivateKey privateKey(
             String text, @Nullable Password password, Setting<?> passwordSetting)
             throws GeneralSecurityException {
@@ -82,8 +84,8 @@ public final class Pem {
         if (keys.size() != 1) {
             throw new InvalidKeySpecException(
                     keys.isEmpty()
-                            ? "it has no BEGIN PRIVATE KEY"
-                            : "it has " + keys.size() + " private keys, and must have one");
+                            ? "no BEGIN PRIVATE KEY entry found"
+                            : "found " + keys.size() + " private keys, but expected exactly one");
         }
         Entry key = keys.getFirst();
         EncryptedPrivateKeyInfo encrypted = encrypted(key.content());
@@ -92,12 +94,12 @@ public final class Pem {
         }
         if (password == null) {
             throw new InvalidKeySpecException(
-                    "its private key is encrypted: set " + passwordSetting);
+                    "the private key is encrypted: set " + passwordSetting);
         }
         return decoded(decrypted(encrypted, password, passwordSetting), PRIVATE_KEY);
     }
 
-    /// Null if `content` is not an encrypted key.
+    /// Returns null if `content` is not an encrypted key.
     private static @Nullable EncryptedPrivateKeyInfo encrypted(byte[] content) {
         try {
             return new EncryptedPrivateKeyInfo(content);
@@ -119,7 +121,8 @@ public final class Pem {
         return entries;
     }
 
-    /// Nothing for what is no base64, which then is no certificate and no key either.
+    /// Returns an empty array for invalid Base64, which then fails to parse as a certificate or
+    /// key.
     private static byte[] decoded(String base64) {
         try {
             return Base64.getMimeDecoder().decode(base64);
@@ -132,7 +135,7 @@ public final class Pem {
             EncryptedPrivateKeyInfo info, Password password, Setting<?> passwordSetting)
             throws GeneralSecurityException {
         AlgorithmParameters parameters = info.getAlgParameters();
-        // The parameters of version 2 name themselves as the JDK's ciphers are named.
+        // For version 2, the string form of the parameters is the JDK's cipher name.
         String algorithm =
                 parameters != null && info.getAlgName().equals(PBES2)
                         ? parameters.toString()
@@ -147,10 +150,7 @@ public final class Pem {
             return info.getKeySpec(cipher);
         } catch (GeneralSecurityException _) {
             throw new InvalidKeySpecException(
-                    "its private key cannot be decrypted ("
-                            + algorithm
-                            + "): check "
-                            + passwordSetting);
+                    "the private key could not be decrypted (" + algorithm + "): check " + passwordSetting);
         }
     }
 
@@ -160,16 +160,14 @@ public final class Pem {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(spec);
             } catch (InvalidKeySpecException _) {
-                // A key of another algorithm.
+                // The key uses another algorithm. Try the next one.
             }
         }
         if (!label.equals(PRIVATE_KEY) && !label.equals("ENCRYPTED " + PRIVATE_KEY)) {
             throw new InvalidKeySpecException(
-                    "its key is a BEGIN "
-                            + label
-                            + ", and must be in PKCS #8: openssl pkcs8 -topk8 converts it");
+                    "the key is a BEGIN " + label + " entry, but must be in PKCS #8 format: convert it with openssl" + " pkcs8 -topk8");
         }
         throw new InvalidKeySpecException(
-                "its private key is damaged, or none of " + String.join(", ", KEY_ALGORITHMS));
+                "the private key is corrupt, or its algorithm is not one of " + String.join(", ", KEY_ALGORITHMS));
     }
 }

@@ -6,15 +6,15 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Files that people make for a node and name in its settings, such as keys and certificates.
+/// Reads small files that operators provide and name in settings, such as keys and certificates.
 public final class SmallFile {
     private static final long BYTES_MAX = 16L * 1024 * 1024;
 
     private SmallFile() {}
 
-    /// Reads one.
+    /// Returns the content of a file.
     ///
-    /// @throws IOException with the reason for people, which does not name the file
+    /// @throws IOException with a message for operators that does not name the file
     public static byte[] read(Disk disk, Path path) throws IOException {
         long sizeBytes;
         try {
@@ -23,14 +23,14 @@ public final class SmallFile {
                 return disk.read(path);
             }
         } catch (NoSuchFileException _) {
-            throw new IOException("there is no such file");
+            throw new IOException("the file does not exist");
         } catch (AccessDeniedException _) {
-            throw new IOException("user " + System.getProperty("user.name") + " may not read it");
+            throw new IOException("permission denied for user " + System.getProperty("user.name"));
         } catch (IOException e) {
-            throw new IOException("it cannot be read: " + e.getMessage(), e);
+            throw new IOException("the file could not be read: " + e.getMessage(), e);
         }
-        // A device or a pipe has no size, and would never end.
+        // A device or a pipe reports a size of 0, and reading it might never finish.
         throw new IOException(
-                "it has %d bytes, and must have 1 to %d".formatted(sizeBytes, BYTES_MAX));
+                "the file size is %d bytes, but must be between 1 and %d".formatted(sizeBytes, BYTES_MAX));
     }
 }

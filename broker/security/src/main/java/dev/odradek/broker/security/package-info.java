@@ -1,4 +1,5 @@
-/// What both TLS and SASL need: files and keys that people make for a node.
+/// Utilities shared by TLS and SASL for reading the key, certificate and secret files that
+/// operators provide.
 @NullMarked
 package dev.odradek.broker.security;
 

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The access control list, found by principal, type and name of a resource, so that a question
-/// costs the same however long the list is.
-@OwnedBy("the metadata queue changes it, any thread reads")
+/// The ACLs, indexed by principal, resource type and resource name, so that the cost of a lookup
+/// does not depend on the number of ACLs.
+@OwnedBy("the metadata queue for writes; any thread may read")
 final class AclIndex {
     private static final Principal EVERYONE = new Principal("User", "*");
     private static final Comparator<AclEntry> DENIALS_FIRST =
@@ -29,11 +29,11 @@ final class AclIndex {
 
     private final Map<Owner, Patterns<List<AclEntry>>> byOwner = new ConcurrentHashMap<>();
 
-    /// How many entries each pattern has, whomever they are about.
+    /// The number of ACLs per resource pattern, across all principals.
     private final Map<ResourceType, Patterns<Integer>> counts = new ConcurrentHashMap<>();
 
-    /// Takes a change in. Whoever asks meanwhile gets an answer that held before or holds
-    /// afterwards, since a denial comes before all others and goes after them.
+    /// Applies an ACL change. A concurrent lookup returns a result that is valid either before or
+    /// after the change, because DENY entries are added first and removed last.
     void change(Collection<AclEntry> added, Collection<AclEntry> removed) {
         added.stream().sorted(DENIALS_FIRST).forEach(this::add);
         removed.stream().sorted(DENIALS_FIRST.reversed()).forEach(this::remove);
@@ -77,8 +77,8 @@ final class AclIndex {
         return new Owner(Principal.parse(entry.principal()), ResourceType.of(entry.resourceType()));
     }
 
-    /// The entry that decides: a denial if there is one, else a permission; null when no entry is
-    /// about the question.
+    /// Returns the deciding ACL: a matching DENY entry if there is one, otherwise a matching ALLOW
+    /// entry, or null if no ACL matches.
     @Nullable AclEntry find(
             Principal principal,
             InetAddress client,
@@ -105,7 +105,7 @@ final class AclIndex {
         return allowing;
     }
 
-    /// Whether any entry is about the resource, whomever it concerns.
+    /// Whether any ACL exists for the resource, for any principal.
     boolean isAbout(ResourceType resource, String name) {
         Patterns<Integer> all = counts.get(resource);
         return all != null && !all.of(name).isEmpty();
@@ -120,7 +120,7 @@ final class AclIndex {
                 || entry.host().equals(client.getHostAddress());
     }
 
-    /// A permission to read, write, delete or alter is one to describe as well; a denial is not.
+    /// Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE. Denying them does not deny DESCRIBE.
     private static boolean covers(AclEntry entry, AclOperation asked) {
         AclOperation said = AclOperation.of(entry.operation());
         if (said == AclOperation.ALL || said == asked) {
@@ -138,8 +138,8 @@ final class AclIndex {
                 };
     }
 
-    /// Whether the entries allow the operation on some resource of the type, be it one that does
-    /// not exist yet. Source: Kafka Authorizer.authorizeByResourceType.
+    /// Whether the ACLs allow the operation on at least one resource of the type, including
+    /// resources that do not exist yet. Source: Kafka Authorizer.authorizeByResourceType.
     boolean allowsSome(
             Principal principal, InetAddress client, AclOperation operation, ResourceType type) {
         Set<String> allowedNames = new HashSet<>();

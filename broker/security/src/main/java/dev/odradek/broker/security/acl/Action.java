@@ -3,19 +3,19 @@ package dev.odradek.broker.security.acl;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 
-/// What somebody wants to do to one resource.
+/// An operation on one resource, to be authorized.
 ///
-/// @param mentions how often the request names the resource
+/// @param mentions the number of times that the request references the resource
 public record Action(
         AclOperation operation, ResourceType resource, String name, Purpose purpose, int mentions) {
-    /// Why the question is asked; it decides how loudly the answer is logged. Source: Kafka's
+    /// The reason for the check, which determines the log level of the result. Source: Kafka's
     /// Action.logIfAllowed and logIfDenied.
     public enum Purpose {
-        /// The client asked for this resource.
+        /// The client explicitly requested this resource.
         ACCESS,
-        /// Picks what the client gets to see; or another permission would do as well.
+        /// The check filters what the client sees, or another permission would also suffice.
         FILTER,
-        /// Only tells what the client could do.
+        /// The check only reports the client's authorized operations.
         DESCRIPTION
     }
 

@@ -6,20 +6,22 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Has an authorizer that may block asked on threads of its own. Of one connection one request
-/// after the other is looked at, so that records are appended in the order in which they came.
+/// Runs calls to an authorizer that may block on worker threads. The requests of a connection are
+/// authorized one at a time, so that records are appended in the order of their arrival.
 final class Aside {
     private final WorkerPool workers;
 
-    /// What waits behind a question, by connection; each on the loop of its connection.
+    /// Checks queued behind the running check, by connection. Each queue is accessed only on its
+    /// connection's event loop.
     private final Map<ConnectionState, ArrayDeque<Runnable>> waiting = new ConcurrentHashMap<>();
 
     Aside(WorkerPool workers) {
         this.workers = workers;
     }
 
-    /// Runs `question` on a worker when those of earlier requests are through, then `onAnswer` on
-    /// the connection's loop, where this is called. Neither must throw.
+    /// Runs `check` on a worker thread after the checks of earlier requests have completed, then
+    /// runs `onComplete` on the connection's event loop. Must be called on that loop. Neither task
+    /// may throw.
     void ask(ConnectionState connection, Runnable question, Runnable onAnswer) {
         ArrayDeque<Runnable> before = waiting.get(connection);
         if (before == null) {
@@ -41,7 +43,7 @@ final class Aside {
                                 next(connection);
                             });
             if (!isAccepted) {
-                // The node stops, and the connection has ended.
+                // The node is shutting down and the connection is closed.
                 waiting.remove(connection);
             }
         });
@@ -57,7 +59,7 @@ final class Aside {
         }
     }
 
-    /// Runs `task` on a worker; not at all when the node stops.
+    /// Runs `task` on a worker thread, or drops it if the node is shutting down.
     void run(Runnable task) {
         workers.tryExecute(task);
     }

@@ -58,15 +58,16 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     /// @throws IllegalStateException if the rules do not cover the API of a handler
     List<RequestHandler<?, ?>> guard(List<RequestHandler<?, ?>> handlers);
 
-    /// Runs a task that queries the authorizer: on a worker if that may block, otherwise at once.
+    /// Runs a task that queries the authorizer: on a worker thread if the authorizer may block,
+    /// otherwise immediately.
     ///
-    /// @param role of the client's listener
+    /// @param role the role of the client's listener
     void run(ListenerRole role, Runnable task);
 
     /// Checks a request against the rules of its API.
     ///
-    /// @param role of the node that handles the request
-    /// @param message is modified: the resources that the client may not access are removed
+    /// @param role the role of the node that handles the request
+    /// @param message the request; resources that the client may not access are removed from it
     <Q extends Message, R extends Message> AuthorizationResult<R> check(
             ListenerRole role, Api<Q, R> api, RequestContext context, Q message);
 
@@ -91,7 +92,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     /// Whether an HTTP client may apply an operation to any resource of a type.
     boolean allowsSome(RequestContext context, AclOperation operation, ResourceType resource);
 
-    /// The elements to whose resource an HTTP client may apply an operation, in their order.
+    /// Returns the elements on whose resource an HTTP client may perform the operation, in their
+    /// original order.
     <T> List<T> filter(
             RequestContext context,
             AclOperation operation,

@@ -11,10 +11,11 @@ import dev.odradek.wire.codec.Message;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.LoggerFactory;
 
-/// Has a handler answer what the client may ask for, and answers the rest with errors.
+/// Passes the authorized part of a request to the handler, and responds to the rest with
+/// authorization errors.
 ///
-/// An authorizer that may block is asked elsewhere, before the handler runs and where its answer
-/// needs completion.
+/// An authorizer that may block is called on a worker thread, both before the handler runs and when
+/// the response must be completed.
 record AuthorizedHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> handler, EnforcedAuthorization authorization)
         implements HandlerBefore<Q, R> {
@@ -52,13 +53,14 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
                     request,
                     checked.isWhole() ? reply : completed(context, request, checked, reply));
         } else if (failure(request, context.apiVersion()) == null) {
-            reply.closeConnection("the client may not do this, and expects no answer");
+            reply.closeConnection("authorization failed for a request that expects no response");
         } else {
             reply.send(refusal);
         }
     }
 
-    /// Answers a request whose handling fails where nobody else would.
+    /// Runs `work` and responds with an error if it throws, because no caller would handle the
+    /// exception.
     private void guard(RequestContext context, Q request, Reply<R> reply, Runnable work) {
         try {
             work.run();
@@ -109,7 +111,7 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
 
             @Override
             public void none() {
-                reply.closeConnection("the client may not do all of this, and expects no answer");
+                reply.closeConnection("authorization failed for part of a request that expects no response");
             }
 
             @Override

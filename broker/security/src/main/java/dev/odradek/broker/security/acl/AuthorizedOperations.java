@@ -29,7 +29,7 @@ import java.util.function.ToIntFunction;
 /// Filters the `authorized_operations` fields of responses. Handlers list every operation that
 /// applies to the resource; those that the client may not perform are removed here.
 final class AuthorizedOperations {
-    /// What the fields hold when the client did not ask.
+    /// The value of these fields if the client did not request authorized operations.
     private static final int UNASKED = Integer.MIN_VALUE;
 
     private AuthorizedOperations() {}

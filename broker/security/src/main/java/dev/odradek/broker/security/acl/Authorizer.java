@@ -5,51 +5,52 @@ import dev.odradek.metadata.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decides who may do what. Asked by many threads at once, event loops among them unless it says
-/// that it [#mayBlock()].
+/// Decides whether a client may perform an action. Called concurrently by many threads, including
+/// event loops unless [#mayBlock()] returns true.
 public interface Authorizer {
-    /// @throws NoAnswerException when it cannot tell
+    /// @throws NoAnswerException if the authorizer cannot decide
     boolean allows(Client client, Action action);
 
-    /// The answers to many questions, in their order.
+    /// Returns one result per action, in the same order.
     ///
-    /// @throws NoAnswerException when it cannot tell
+    /// @throws NoAnswerException if the authorizer cannot decide
     default List<Boolean> allows(Client client, List<Action> actions) {
         List<Boolean> answers = new ArrayList<>(actions.size());
         actions.forEach(action -> answers.add(allows(client, action)));
         return answers;
     }
 
-    /// Whether there can be a resource of that type to which the client may do this.
+    /// Whether the client may perform the operation on at least one resource of the type, existing
+    /// or not.
     ///
-    /// @throws NoAnswerException when it cannot tell
+    /// @throws NoAnswerException if the authorizer cannot decide
     boolean allowsSome(Client client, AclOperation operation, ResourceType resource);
 
-    /// Rises whenever an answer may have changed.
+    /// A counter that increases whenever a result may have changed.
     long changes();
 
-    /// Whether an answer may take its time, so that no event loop must wait for it, and that one
-    /// question about many resources is better than many questions.
+    /// Whether calls may block. If so, event loops must not call this authorizer, and callers
+    /// should batch many actions into one call.
     default boolean mayBlock() {
         return false;
     }
 
-    /// Nobody knows whether the client may: its request fails.
+    /// Thrown if the authorizer cannot decide. The client's request fails.
     class NoAnswerException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        /// @param message for people; the cause is in the log already
+        /// @param message a description for operators; the cause has already been logged
         public NoAnswerException(String message) {
             super(message, null, false, false);
         }
     }
 
-    /// The rules have not been read yet: the client is to ask again.
+    /// Thrown if the ACLs have not been loaded yet. The client should retry.
     final class NotReadyException extends NoAnswerException {
         private static final long serialVersionUID = 1;
 
         NotReadyException() {
-            super("the access control list is not read yet");
+            super("the ACLs have not been loaded yet");
         }
     }
 }

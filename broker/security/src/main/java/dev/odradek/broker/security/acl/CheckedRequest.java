@@ -18,11 +18,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A request on its way past the [Rules]: they ask here what its client may do, and say what
-/// becomes of the rest. What is left goes to the handler, whose response is completed here.
+/// A request that is being checked against the [Rules]. Rules use it to query the client's
+/// permissions and to reject all or part of the request. The remainder goes to the handler, whose
+/// response is completed here.
 ///
-/// @param <Q> the request
-/// @param <R> the response
+/// @param <Q> the request type
+/// @param <R> the response type
 final class CheckedRequest<Q extends Message, R extends Message> implements AuthorizationResult<R> {
     private final Api<Q, R> api;
     private final short version;
@@ -33,12 +34,13 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
     private List<Consumer<R>> additions = List.of();
     private @Nullable R refusal;
 
-    /// Answers that came before they were needed.
+    /// Results of batched authorizer calls, made ahead of the individual checks.
     private Map<Action, Boolean> foreseen = Map.of();
 
-    /// What rules need to know besides rights.
+    /// The cluster state that rules need in addition to permissions.
     ///
-    /// @param createsTopics whether a topic that a client names is created on first use
+    /// @param createsTopics whether a topic that a client names is created automatically on first
+    ///   use
     record Cluster(ClusterImage image, boolean createsTopics) {}
 
     CheckedRequest(
@@ -56,7 +58,7 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         this.cluster = cluster;
     }
 
-    /// Checks the rules up to the first that refuses the request.
+    /// Applies the rules in order until one rejects the request.
     void check(List<Rule<Q, R>> rules) {
         try {
             for (Rule<Q, R> rule : rules) {
@@ -91,7 +93,7 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return response;
     }
 
-    // For rules.
+    // Methods for rules.
 
     short version() {
         return version;
@@ -119,10 +121,10 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return known == null ? authorizer.allows(client, action) : known;
     }
 
-    /// Asks at once what [#may] will be asked of each element of a list, where one question about
-    /// many resources is better than many.
+    /// Authorizes all elements of a list in one call, if the authorizer may block, and caches the
+    /// results for [#may].
     ///
-    /// @param naming tells the name of an element's resource; null when it has none
+    /// @param naming returns the resource name of an element, or null if it has none
     <I> void foresee(
             AclOperation operation,
             ResourceType resource,
@@ -154,9 +156,9 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return authorizer.allowsSome(client, operation, resource);
     }
 
-    /// Those operations of a set that the client may do.
+    /// Returns the subset of the operations that the client may perform.
     ///
-    /// @param operations bit `n` stands for the operation with the number `n`
+    /// @param operations a bit set in which bit `n` represents the operation with code `n`
     int allowed(int operations, ResourceType resource, String name) {
         List<Action> actions = new ArrayList<>(Integer.bitCount(operations));
         for (int left = operations; left != 0; left &= left - 1) {
@@ -173,16 +175,17 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return allowed;
     }
 
-    /// The name of a topic in a request whose version decides whether topics are identified by name
-    /// or by id. Null for an unknown id, including the zero id; see [#topicName(Uuid)].
+    /// Returns the name of a topic in a request whose version determines whether topics are
+    /// identified by name or by ID. Returns null for an unknown ID, including the zero ID; see
+    /// [#topicName(Uuid)].
     ///
-    /// @param idsSince first version that uses ids
+    /// @param idsSince the first version that uses topic IDs
     @Nullable String topicName(int idsSince, Uuid id, String name) {
         return version >= idsSince ? topicName(id) : name;
     }
 
-    /// The name of the topic with this id, or null if the id is unknown. An unknown id cannot be
-    /// authorized. Handlers on a broker keep it unknown with
+    /// Returns the name of the topic with this ID, or null if the ID is unknown. An unknown ID
+    /// cannot be authorized. Handlers on a broker keep it unknown with
     /// [dev.odradek.broker.dispatch.RequestContext#mayResolve]; a rule for any other destination
     /// must remove it from the request.
     @Nullable String topicName(Uuid id) {
@@ -194,7 +197,7 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         refusal = complete(refused(error));
     }
 
-    /// The answer to what the request holds now.
+    /// Returns the error response for the current content of the request.
     R refused(ErrorCode error) {
         return api.errorReply(message, version, error);
     }

@@ -6,16 +6,16 @@ import dev.odradek.wire.Principal;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Who asks, from where, and with which request.
+/// The principal, address and API of the request that is being authorized.
 ///
-/// @param request what else is known of the request; null where nobody needs it
+/// @param request the full request context; null if the authorizer does not need it
 public record Client(
         Principal principal, InetAddress address, ApiKey api, @Nullable RequestContext request) {
     Client(Principal principal, InetAddress address, ApiKey api) {
         this(principal, address, api, null);
     }
 
-    /// Whoever sent a request.
+    /// Returns the client that sent a request.
     public static Client of(RequestContext request, ApiKey api) {
         return new Client(request.principal(), request.clientAddress(), api, request);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Rules for consumer groups (KIP-848). Source: Kafka 4.3.1 KafkaApis.
 final class ConsumerGroupRules {
-    /// Why a group is not described.
+    /// The error message for a group that is hidden from the client.
     static final String HIDDEN =
             "The group has described topic(s) that the client is not authorized to describe.";
 
@@ -47,9 +47,9 @@ final class ConsumerGroupRules {
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::assigned));
     }
 
-    /// Who may not know of one topic that it names gets none of them.
+    /// Rejects the whole request if the client may not describe one of the subscribed topics.
     ///
-    /// @param names null when the member names none
+    /// @param names null if the heartbeat contains no topic names
     static void subscribed(CheckedRequest<?, ?> request, @Nullable List<String> names) {
         if (names == null) {
             return;
@@ -63,7 +63,7 @@ final class ConsumerGroupRules {
         }
     }
 
-    /// A group is hidden as a whole when its members have a topic that the client may not know of.
+    /// Hides a group entirely if its members are assigned a topic that the client may not describe.
     private static void assigned(
             CheckedRequest<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> request) {
         DescribedGroups.hide(

@@ -10,15 +10,15 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// What the rules about groups of the new protocols have in common, whose messages are each of a
-/// type of their own. Source: Kafka 4.3.1 KafkaApis.
+/// Logic shared by the describe rules of consumer, share and streams groups, whose messages have no
+/// common type. Source: Kafka 4.3.1 KafkaApis.
 final class DescribedGroups {
     private DescribedGroups() {}
 
-    /// Hides a group as a whole when it has a topic that the client may not know of.
+    /// Hides a group entirely if it uses a topic that the client may not describe.
     ///
-    /// @param topics that a group has
-    /// @param hidden what is told instead of a group
+    /// @param topics returns the topics that a group uses
+    /// @param hidden returns the error entry that replaces a group
     static <R extends Message, G> void hide(
             CheckedRequest<?, R> request,
             Function<R, List<G>> groups,

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The [Authorization] of a node with an authorizer, which enforces the [Rules].
 final class EnforcedAuthorization implements Authorization {
-    /// Share fetches and acknowledgements use topic ids in all versions.
+    /// The first Fetch version with topic IDs. ShareFetch and ShareAcknowledge use them in all
+    /// versions.
     private static final int FETCH_IDS_SINCE = 13;
 
     /// Authorizers expect an API with each query. HTTP clients have none, so a read-only one is
@@ -36,7 +37,7 @@ final class EnforcedAuthorization implements Authorization {
 
     private final Function<ListenerRole, Authorizer> authorizers;
 
-    /// By the role of the client's listener; empty if the authorizer never blocks.
+    /// Queues by the role of the client's listener; empty if the authorizer never blocks.
     private final Map<ListenerRole, Aside> asides = new EnumMap<>(ListenerRole.class);
 
     private final Supplier<ClusterImage> image;
@@ -76,7 +77,8 @@ final class EnforcedAuthorization implements Authorization {
         return asides.get(role);
     }
 
-    /// Whether requests of an API are checked before they are handled, not only while they are.
+    /// Whether requests of an API are authorized before the handler runs, rather than only by the
+    /// handler.
     boolean isAsked(ListenerRole role, Api<?, ?> api) {
         return Rules.of(role, api).stream().anyMatch(Rule::isChecked);
     }

@@ -12,22 +12,22 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one fetch may read: consumers the topics that they may read, followers everything or
-/// nothing. Each is asked once, however many partitions it has.
+/// The read permissions of one fetch request. A consumer is authorized per topic, a follower for
+/// all partitions or none. Each resource is checked once, regardless of its number of partitions.
 final class FetchAccess implements FetchRights {
     private final CheckedRequest<?, ?> request;
     private final int topicIdsSince;
     private final long changes;
     private final @Nullable Aside aside;
 
-    /// Why a resource must not be read, by its name.
+    /// The authorization result by resource name: NONE if reading is allowed, otherwise the error.
     private final Map<String, ErrorCode> known = new HashMap<>();
 
-    /// What was to be known last, and is not.
+    /// The last resource that was looked up before its result was available.
     private @Nullable String missing;
 
-    /// @param topicIdsSince first version of the request that identifies topics by id
-    /// @param aside asks the authorizer; null when that answers at once
+    /// @param topicIdsSince the first version of the request that identifies topics by ID
+    /// @param aside runs the authorizer calls; null if the authorizer never blocks
     FetchAccess(
             CheckedRequest<?, ?> request, int topicIdsSince, long changes, @Nullable Aside aside) {
         this.topicIdsSince = topicIdsSince;
@@ -86,18 +86,18 @@ final class FetchAccess implements FetchRights {
         }
     }
 
-    /// The resource on which a fetcher needs permission; null for an unknown topic id.
+    /// Returns the resource on which a fetcher needs permission, or null for an unknown topic ID.
     private @Nullable String resource(FetchKey partition, boolean isFollower) {
         return isFollower
                 ? ResourceType.CLUSTER_NAME
                 : request.topicName(topicIdsSince, partition.topicId(), partition.topic());
     }
 
-    /// @param names one for each partition
+    /// @param names the resource name of each partition
     private void ask(List<String> names, boolean isFollower) {
         AclOperation operation = isFollower ? AclOperation.CLUSTER_ACTION : AclOperation.READ;
         ResourceType type = isFollower ? ResourceType.CLUSTER : ResourceType.TOPIC;
-        // Stays where there is no answer, whatever the reason.
+        // This error remains in place if the authorizer fails for any reason.
         names.forEach(name -> known.put(name, ErrorCode.UNKNOWN_SERVER_ERROR));
         try {
             request.foresee(operation, type, Action.Purpose.ACCESS, names, name -> name);
@@ -109,7 +109,7 @@ final class FetchAccess implements FetchRights {
                                 : ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             }
         } catch (Authorizer.NoAnswerException _) {
-            // Its reason is in the log.
+            // The cause has already been logged.
         }
     }
 }

@@ -86,7 +86,7 @@ final class OffsetRules {
                         OffsetDeleteResponse::topics));
     }
 
-    /// Of a client that asks for all topics, in a request for one group.
+    /// Filters the response to a single-group request for the offsets of all topics.
     private static void allTopics(CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         if (request.message().topics() == null) {
             request.onResponse(response ->
@@ -98,7 +98,7 @@ final class OffsetRules {
         return request.may(DESCRIBE, TOPIC, topic, Purpose.FILTER);
     }
 
-    /// Of each group in a request for many.
+    /// Authorizes the topics of each group in a multi-group request.
     private static void topicsOfGroups(
             CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         var changes = new HashMap<String, Consumer<OffsetFetchResponseGroup>>();

@@ -11,16 +11,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Values by the names that they stand for: one name, all that begin with a prefix, or every one.
-/// One thread changes it, any may read meanwhile.
+/// A map from resource patterns (a literal name, a prefix or the wildcard) to values. One thread
+/// updates it, and any thread may read it concurrently.
 ///
-/// @param <V> immutable
+/// @param <V> the value type, which must be immutable
 final class Patterns<V> {
     private final Map<String, V> literal = new ConcurrentHashMap<>();
     private final NavigableMap<String, V> prefixed = new ConcurrentSkipListMap<>();
 
-    /// @param change given the value that the entry's pattern has, if any, its next one; null
-    ///   removes it
+    /// @param change maps the current value of the entry's pattern (null if absent) to its new
+    ///   value (null to remove it)
     void change(AclEntry entry, UnaryOperator<@Nullable V> change) {
         boolean isPrefix = entry.patternType() == PatternType.PREFIXED.code();
         Map<String, V> patterns = isPrefix ? prefixed : literal;
@@ -36,7 +36,7 @@ final class Patterns<V> {
         return literal.isEmpty() && prefixed.isEmpty();
     }
 
-    /// By literal name, [AclEntry#WILDCARD] among them.
+    /// Returns the values of literal patterns by name, including [AclEntry#WILDCARD].
     Map<String, V> literal() {
         return literal;
     }
@@ -45,15 +45,16 @@ final class Patterns<V> {
         return prefixed;
     }
 
-    /// The values of all patterns that stand for `name`.
+    /// Returns the values of all patterns that match `name`.
     List<V> of(String name) {
         List<V> found = new ArrayList<>(2);
         add(found, literal.get(name));
         if (!name.equals(AclEntry.WILDCARD)) {
             add(found, literal.get(AclEntry.WILDCARD));
         }
-        // The greatest prefix that does not come after a name begins with every prefix of that
-        // name, so a search takes one step for each of them, and one for each detour.
+        // The greatest key that does not sort after the name starts with every key that is a prefix
+        // of the name. The search therefore takes one step per matching prefix, plus one per
+        // non-matching key that it lands on.
         var next = prefixed.floorEntry(name);
         while (next != null) {
             int shared = shared(name, next.getKey());
@@ -72,7 +73,7 @@ final class Patterns<V> {
         }
     }
 
-    /// How many characters two texts begin with alike.
+    /// Returns the length of the common prefix of two strings.
     private static int shared(String one, String other) {
         int most = Math.min(one.length(), other.length());
         int same = 0;

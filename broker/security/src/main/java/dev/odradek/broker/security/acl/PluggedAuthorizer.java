@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// An authorizer of the user's, for one role of the node. It keeps its rules where it wants, be it
-/// in the cluster's metadata. All of this may block.
+/// A custom authorizer for one role of the node. It may store its ACLs anywhere, including in the
+/// cluster metadata. All methods may block.
 public interface PluggedAuthorizer extends Authorizer {
-    /// What it is told of the node.
+    /// The information about the node that is passed to the authorizer.
     ///
-    /// @param listeners of the role, as they are advertised
-    /// @param earlyListeners names of those that open before the rules are read
+    /// @param listeners the advertised listeners of the role
+    /// @param earlyListeners the names of the listeners that open before the ACLs are loaded
     record Node(String clusterId, int id, List<Listener> listeners, List<String> earlyListeners) {}
 
-    /// Changes the access control list in the cluster's metadata.
+    /// Modifies the ACLs in the cluster metadata.
     interface Acls {
         /// @param reply called once, on any thread
         void create(CreateAclsRequest request, Consumer<CreateAclsResponse> reply);
@@ -32,27 +32,29 @@ public interface PluggedAuthorizer extends Authorizer {
         void delete(DeleteAclsRequest request, Consumer<DeleteAclsResponse> reply);
     }
 
-    /// Begins to read its rules.
+    /// Starts loading the ACLs.
     ///
-    /// @return by the name of each listener what completes when that may open
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when it cannot
+    /// @return for each listener name, a stage that completes when the listener may open
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the authorizer cannot
+    ///   start
     Map<String, CompletionStage<Void>> start(Node node);
 
-    /// Takes over the access control list, if it keeps its rules there; on the metadata queue.
+    /// Applies ACL changes from the metadata image, if the authorizer stores its ACLs there. Called
+    /// on the metadata queue.
     void onImage(ImageDelta delta, ClusterImage image);
 
-    /// Gives it the way to that list; on controllers only.
+    /// Provides the means to modify the ACLs in the cluster metadata. Called on controllers only.
     void changeBy(Acls acls);
 
-    /// Answers a client that may see the rules.
+    /// Handles a DescribeAcls request that has already been authorized.
     DescribeAclsResponse describe(DescribeAclsRequest request);
 
-    /// Answers a client that may add rules.
+    /// Handles a CreateAcls request that has already been authorized.
     ///
     /// @param reply called once, on any thread
     void create(Client client, CreateAclsRequest request, Consumer<CreateAclsResponse> reply);
 
-    /// Answers a client that may delete rules.
+    /// Handles a DeleteAcls request that has already been authorized.
     ///
     /// @param reply called once, on any thread
     void delete(Client client, DeleteAclsRequest request, Consumer<DeleteAclsResponse> reply);

@@ -12,13 +12,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One thing that a client must be allowed to do for what it asks.
+/// One permission that a request requires.
 ///
-/// @param orOnCluster who may do this to the cluster need not be allowed the rest
-/// @param since first version of the request that the rule is about
-/// @param until last one
-/// @param <Q> the request
-/// @param <R> the response
+/// @param orOnCluster an operation on the cluster that, if allowed, satisfies this rule; null if
+///   there is none
+/// @param since the first request version to which the rule applies
+/// @param until the last request version to which the rule applies
+/// @param <Q> the request type
+/// @param <R> the response type
 record Rule<Q extends Message, R extends Message>(
         AclOperation operation,
         ResourceType resource,
@@ -28,13 +29,13 @@ record Rule<Q extends Message, R extends Message>(
         int until,
         Check<Q, R> check) {
 
-    /// What happens to what is not allowed.
+    /// The effect of a denial.
     enum Effect {
-        /// The whole request gets the error.
+        /// The whole request fails with the error.
         REQUEST,
-        /// Each resource that the request names gets the error by itself.
+        /// Each denied resource in the request gets its own error.
         EACH,
-        /// The answer does not mention it.
+        /// The denied resource is omitted from the response.
         LEFT_OUT
     }
 
@@ -42,34 +43,35 @@ record Rule<Q extends Message, R extends Message>(
         void of(CheckedRequest<Q, R> request);
     }
 
-    /// Tells the name of the resource that something is about; null when the rule has nothing to do
-    /// with it.
+    /// Returns the name of the resource that a request or element refers to, or null if the rule
+    /// does not apply to it.
     interface Naming<T> {
         @Nullable String of(T named);
     }
 
-    /// The same, where that takes more than the element of the request.
+    /// Like [Naming], for names that depend on the request as well as on the element.
     interface NamingWithin<Q extends Message, R extends Message, I> {
         @Nullable String of(CheckedRequest<Q, R> request, I named);
     }
 
-    /// A rule with a check of its own.
+    /// Returns a rule with a custom check.
     static <Q extends Message, R extends Message> Rule<Q, R> of(
             AclOperation operation, ResourceType resource, Effect effect, Check<Q, R> check) {
         return new Rule<>(operation, resource, effect, null, 0, Short.MAX_VALUE, check);
     }
 
-    /// A rule that is not checked here but by the handler, or together with the next one.
+    /// Returns a rule that is enforced by the handler, or together with the next rule, instead of
+    /// here.
     static <Q extends Message, R extends Message> Rule<Q, R> elsewhere(
             AclOperation operation, ResourceType resource, Effect effect) {
         return of(operation, resource, effect, new Elsewhere<>());
     }
 
-    /// Nothing is asked.
+    /// A check that does not call the authorizer.
     private record Elsewhere<Q extends Message, R extends Message>() implements Check<Q, R> {
         @Override
         public void of(CheckedRequest<Q, R> request) {
-            // by whoever does it
+            // The permission is checked elsewhere.
         }
     }
 
@@ -77,7 +79,7 @@ record Rule<Q extends Message, R extends Message>(
         return !(check instanceof Elsewhere);
     }
 
-    /// The whole request is about one resource.
+    /// Returns a rule that authorizes the whole request against one resource.
     static <Q extends Message, R extends Message> Rule<Q, R> request(
             AclOperation operation, ResourceType resource, Naming<Q> naming) {
         return of(
@@ -92,15 +94,15 @@ record Rule<Q extends Message, R extends Message>(
                 });
     }
 
-    /// The whole request is about the cluster.
+    /// Returns a rule that authorizes the whole request against the cluster.
     static <Q extends Message, R extends Message> Rule<Q, R> cluster(AclOperation operation) {
         return request(operation, ResourceType.CLUSTER, _ -> ResourceType.CLUSTER_NAME);
     }
 
-    /// Each element of a list is about a resource of its own.
+    /// Returns a rule that authorizes each element of a list against its own resource.
     ///
-    /// @param elements the list in the request
-    /// @param answers the list in the response that has an element for each of the request's
+    /// @param elements returns the list in the request
+    /// @param answers returns the list in the response that has one element per request element
     static <Q extends Message, R extends Message, I, O> Rule<Q, R> each(
             AclOperation operation,
             ResourceType resource,
@@ -146,7 +148,8 @@ record Rule<Q extends Message, R extends Message>(
                 });
     }
 
-    /// What is refused is answered as if it had been asked alone.
+    /// Removes the denied elements from the request, and adds the errors that a request with only
+    /// those elements would get to the response.
     private static <Q extends Message, R extends Message, I, O> void takeOut(
             CheckedRequest<Q, R> request,
             ResourceType resource,
@@ -165,7 +168,8 @@ record Rule<Q extends Message, R extends Message>(
         request.onResponse(response -> answers.apply(response).addAll(errors));
     }
 
-    /// The answer lists resources, and only those that the client may know of.
+    /// Returns a rule that removes the resources that the client is not authorized for from a list
+    /// in the response.
     static <Q extends Message, R extends Message, O> Rule<Q, R> leftOut(
             AclOperation operation,
             ResourceType resource,
@@ -188,7 +192,7 @@ record Rule<Q extends Message, R extends Message>(
                         }));
     }
 
-    /// Who may do `instead` to the cluster need not be allowed the rest.
+    /// Returns `rule`, waived for clients that may perform `instead` on the cluster.
     static <Q extends Message, R extends Message> Rule<Q, R> orOnCluster(
             AclOperation instead, Rule<Q, R> rule) {
         return new Rule<>(
@@ -201,7 +205,7 @@ record Rule<Q extends Message, R extends Message>(
                 rule.check);
     }
 
-    /// Only for that version and later ones.
+    /// Returns `rule`, restricted to `version` and later versions.
     static <Q extends Message, R extends Message> Rule<Q, R> since(int version, Rule<Q, R> rule) {
         return new Rule<>(
                 rule.operation,
@@ -213,7 +217,7 @@ record Rule<Q extends Message, R extends Message>(
                 rule.check);
     }
 
-    /// Only for versions below.
+    /// Returns `rule`, restricted to versions before `version`.
     static <Q extends Message, R extends Message> Rule<Q, R> before(int version, Rule<Q, R> rule) {
         return new Rule<>(
                 rule.operation,

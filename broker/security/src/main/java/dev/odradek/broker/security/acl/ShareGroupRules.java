@@ -93,7 +93,7 @@ final class ShareGroupRules {
         table.broker(Apis.READ_SHARE_GROUP_STATE_SUMMARY, cluster(CLUSTER_ACTION));
     }
 
-    /// A group is hidden as a whole when its members have a topic that the client may not know of.
+    /// Hides a group entirely if its members are assigned a topic that the client may not describe.
     private static void assigned(
             CheckedRequest<ShareGroupDescribeRequest, ShareGroupDescribeResponse> request) {
         DescribedGroups.hide(
@@ -113,8 +113,8 @@ final class ShareGroupRules {
                 .map(ShareGroupDescribeResponse.TopicPartitions::topicName);
     }
 
-    /// The topics that a client names have an error of their own; of all that a group has, the
-    /// others are left out.
+    /// Returns an error for each denied topic that the request names. If the request is for all
+    /// topics of a group, denied topics are omitted instead.
     private static void topicsOfGroups(
             CheckedRequest<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
                     request) {

@@ -16,8 +16,9 @@ import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides by the cluster's access control list, as Kafka's class of that name does. What nobody
-/// was allowed is denied, unless the properties say otherwise for resources without entries.
+/// Authorizes actions against the cluster's ACLs, like Kafka's class of the same name. An action
+/// that no ACL allows is denied, unless `allow.everyone.if.no.acl.found` is set and the resource
+/// has no ACLs.
 ///
 /// Source: Kafka 4.3.1 StandardAuthorizerData.
 public final class StandardAuthorizer implements Authorizer {
@@ -27,7 +28,7 @@ public final class StandardAuthorizer implements Authorizer {
     private static final Decision DEFAULT_ALLOW = new Decision(true, "DefaultAllow");
     private static final Decision DEFAULT_DENY = new Decision(false, "DefaultDeny");
 
-    /// @param rule the entry that decided, or the name of the rule that holds without one
+    /// @param rule the deciding ACL, or the name of the rule that applies without an ACL
     private record Decision(boolean isAllowed, Object rule) {}
 
     private final AuthorizerSettings settings;
@@ -39,7 +40,7 @@ public final class StandardAuthorizer implements Authorizer {
         this.settings = settings;
     }
 
-    /// Takes over what has changed; on the metadata queue.
+    /// Applies the ACL changes in `delta`. Called on the metadata queue.
     public void onImage(ImageDelta delta, ClusterImage image) {
         List<AclEntry> added = new ArrayList<>();
         List<AclEntry> removed = new ArrayList<>();
@@ -92,7 +93,8 @@ public final class StandardAuthorizer implements Authorizer {
                 : DEFAULT_DENY;
     }
 
-    /// Super users, and those who may use any name, are found by a name that stands for all.
+    /// First checks a placeholder resource name, which covers super users and principals that may
+    /// use any name.
     @Override
     public boolean allowsSome(Client client, AclOperation operation, ResourceType resource) {
         var any = new Action(operation, resource, "hardcode", Action.Purpose.FILTER);
@@ -100,7 +102,8 @@ public final class StandardAuthorizer implements Authorizer {
                 || acls.allowsSome(client.principal(), client.address(), operation, resource);
     }
 
-    /// What a client was refused is seen by default; all else is for those who look for it.
+    /// Logs denied explicit requests at INFO, so that they are visible by default, and all other
+    /// decisions at DEBUG or TRACE.
     private static void log(Client client, Action action, Decision decision) {
         if (decision.isAllowed()) {
             if (action.purpose() != Action.Purpose.DESCRIPTION && decisions.isDebugEnabled()) {
@@ -159,7 +162,7 @@ public final class StandardAuthorizer implements Authorizer {
                 + "])";
     }
 
-    /// As in `TransactionalId`.
+    /// Converts a constant's name to upper camel case, such as `TransactionalId`.
     static String camelCase(Enum<?> constant) {
         var text = new StringBuilder();
         for (String word : constant.name().split("_")) {

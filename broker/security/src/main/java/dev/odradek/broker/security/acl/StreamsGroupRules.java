@@ -46,14 +46,14 @@ final class StreamsGroupRules {
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::described));
     }
 
-    /// Who may not know of one topic of its topology gets no tasks.
+    /// Rejects the heartbeat if the client may not describe one of the topics in its topology.
     private static void ofTopology(
             CheckedRequest<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> request) {
         ConsumerGroupRules.subscribed(
                 request, List.copyOf(StreamsGroupMessages.topics(request.message())));
     }
 
-    /// A group is hidden as a whole when its topology has a topic that the client may not know of.
+    /// Hides a group entirely if its topology contains a topic that the client may not describe.
     private static void described(
             CheckedRequest<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> request) {
         DescribedGroups.hide(

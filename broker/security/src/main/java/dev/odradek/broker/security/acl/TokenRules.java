@@ -37,7 +37,7 @@ final class TokenRules {
             CheckedRequest<CreateDelegationTokenRequest, CreateDelegationTokenResponse> request) {
         Principal client = request.client().principal();
         Principal owner = TokenControl.owner(request.message(), client);
-        // The controller makes no token for an owner without a type.
+        // The controller rejects an owner without a principal type.
         if (owner != null
                 && !owner.equals(client)
                 && !request.may(CREATE_TOKENS, USER, owner.toString())) {
@@ -50,7 +50,8 @@ final class TokenRules {
     private static void describe(
             CheckedRequest<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
                     request) {
-        // What the response says of a token depends on its version.
+        // The token fields in the response depend on its version, so tokens are looked up in the
+        // metadata image.
         var tokens = request.cluster().image().tokens();
         request.onResponse(response ->
                 response.tokens().removeIf(token -> !isSeen(request, tokens.get(token.tokenId()))));

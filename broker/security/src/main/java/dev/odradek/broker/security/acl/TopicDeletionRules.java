@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes DeleteTopics. The controller acts on metadata that is ahead of the published image,
-/// so it receives only topics that the client may delete. Whether a topic exists selects the error
-/// for the others, and never lets one through.
+/// so it receives only topics that the client may delete. For the other topics, existence only
+/// determines the error code and never grants access.
 ///
 /// Source: Kafka 4.3.1 ControllerApis.deleteTopics.
 final class TopicDeletionRules {

@@ -112,7 +112,7 @@ final class TopicRules {
         }
     }
 
-    /// Null for an unknown id.
+    /// Returns the topic's name, or null for an unknown topic ID.
     private static @Nullable String name(CheckedRequest<?, ?> request, MetadataRequestTopic topic) {
         return topic.topicId().isZero() ? topic.name() : request.topicName(topic.topicId());
     }
@@ -142,7 +142,7 @@ final class TopicRules {
             return;
         }
         if (topics.isEmpty() && request.version() == 0) {
-            // To which an empty list means all topics.
+            // In version 0, the handler treats an empty list as a request for all topics.
             request.onResponse(
                     response -> response.topics().removeIf(topic -> topic.errorCode() != REFUSED));
         }
@@ -151,7 +151,7 @@ final class TopicRules {
 
     // DescribeTopicPartitions.
 
-    /// Has the handler describe the topics that the client may see, from the cursor on.
+    /// Restricts the request to the topics that the client may describe, starting at the cursor.
     private static void describePartitions(
             CheckedRequest<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
                     request) {
@@ -162,7 +162,7 @@ final class TopicRules {
         SortedSet<String> named = new TreeSet<>();
         message.topics().forEach(topic -> named.add(topic.name()));
         if (!isAll && cursor != null && !named.contains(first)) {
-            return; // which the handler refuses
+            return; // The handler rejects this request.
         }
         var names =
                 isAll
@@ -172,7 +172,7 @@ final class TopicRules {
         List<DescribeTopicPartitionsResponseTopic> refused = new ArrayList<>();
         for (String name : names) {
             if (seen.size() > Math.max(message.responsePartitionLimit(), 1)) {
-                break; // More than one page can hold, so that it ends with a cursor.
+                break; // There are more topics than fit in one page, so the response will end with a cursor.
             }
             if (request.may(DESCRIBE, TOPIC, name, isAll ? Purpose.FILTER : Purpose.ACCESS)) {
                 seen.add(new DescribeTopicPartitionsRequest.TopicRequest().name(name));
@@ -200,7 +200,8 @@ final class TopicRules {
 
     // CreateTopics.
 
-    /// Who may create a topic need not see its configs.
+    /// Omits the configs of created topics unless the client may describe them. Permission to
+    /// create a topic does not imply this.
     private static void describeCreated(
             CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
         request.onResponse(response -> {

@@ -107,7 +107,7 @@ final class TransactionRules {
                         state -> state.transactionalId()));
     }
 
-    /// Who may write to any topic may do so idempotently (KIP-679).
+    /// Permission to write to any topic implies permission to write idempotently (KIP-679).
     private static void idempotentProducer(
             CheckedRequest<InitProducerIdRequest, InitProducerIdResponse> request) {
         if (request.message().transactionalId() == null && !request.maySome(WRITE, TOPIC)) {
@@ -115,7 +115,7 @@ final class TransactionRules {
         }
     }
 
-    /// A transaction gets all of its partitions or none.
+    /// Partitions are added atomically: if one topic is denied, no partition is added.
     private static void addPartitions(
             CheckedRequest<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> request) {
         Set<String> refused = new HashSet<>();

@@ -1,11 +1,11 @@
 /// Authorization. `Rules` is the table of the permissions that each API requires. `Authorization`
-/// applies it before the handlers, which do not know of it. A node without an authorizer uses
-/// `Authorization.NONE`, which adds nothing to the path of a request.
+/// applies it before the request handlers, which are unaware of it. A node without an authorizer
+/// uses `Authorization.NONE`, which adds nothing to the request path.
 ///
 /// Files: none.
 ///
-/// Threads: rules are checked on the event loop of the connection. The access control list is
-/// changed on the metadata queue while everybody reads it.
+/// Threads: rules are checked on the connection's event loop. ACLs are updated on the metadata
+/// queue while other threads read them.
 @NullMarked
 package dev.odradek.broker.security.acl;
 

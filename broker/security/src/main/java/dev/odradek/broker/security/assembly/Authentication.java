@@ -13,7 +13,7 @@ public record Authentication(NodePrincipals principals, NodeLogins logins)
 
     /// Installs an authenticator in `dispatcher` for each listener that needs one.
     ///
-    /// @param image not called before the first connection
+    /// @param image not called before the first connection is accepted
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a mechanism or a custom
     ///   class cannot be used
     public static Authentication open(

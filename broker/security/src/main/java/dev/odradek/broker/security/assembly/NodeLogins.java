@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who logs in where, by the listeners that speak SASL; on other nodes nobody does, and nothing of
-/// SASL is loaded.
+/// The SASL authenticators of a node's listeners, and its credentials for other nodes. If no
+/// listener uses SASL, everything is empty and no SASL class is loaded.
 ///
-/// @param clients how clients log in, by the name of the listener
-/// @param atBrokers how this node logs in at brokers; null where it need not
-/// @param atControllers the same at controllers
-/// @param sasl closed with the node
+/// @param clients the authenticator factories, by listener name
+/// @param atBrokers authenticates this node to brokers; null if SASL is not used for them
+/// @param atControllers authenticates this node to controllers; null if SASL is not used for them
+/// @param sasl closed when the node shuts down
 public record NodeLogins(
         Map<String, Authenticator.Factory> clients,
         @Nullable PeerLogin atBrokers,
@@ -27,9 +27,10 @@ public record NodeLogins(
         @Nullable Sasl sasl)
         implements AutoCloseable {
 
-    /// @param image asked from the first connection on
-    /// @param principals name those who have logged in
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when a login is not set up
+    /// @param image not called before the first connection is accepted
+    /// @param principals builds the principals of authenticated clients
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if SASL is not configured
+    ///   correctly
     static NodeLogins of(
             BrokerConfig config,
             NodeEnvironment environment,

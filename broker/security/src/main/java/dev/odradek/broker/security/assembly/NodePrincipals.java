@@ -13,16 +13,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who names the clients of each listener where that is a class of the user's.
+/// The custom principal builders of a node's listeners.
 public final class NodePrincipals implements AutoCloseable {
-    /// At least this many principals can be built at once.
+    /// The minimum number of principals that can be built concurrently.
     private static final int WORKERS_MIN = 8;
 
     private final Map<String, NamedClients> named = new HashMap<>();
     private final @Nullable WorkerPool workers;
 
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when a class cannot be
-    ///   used
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a builder class cannot
+    ///   be used
     NodePrincipals(
             BrokerConfig config,
             NodeEnvironment environment,
@@ -46,20 +46,21 @@ public final class NodePrincipals implements AutoCloseable {
         workers = pool;
     }
 
-    /// Null where the node names clients itself.
+    /// Returns null if the listener has no custom principal builder.
     public @Nullable NamedClients clients(String listener) {
         return named.get(listener);
     }
 
-    /// Null where the node names clients itself.
+    /// Returns null if the listener has no custom principal builder.
     public @Nullable PrincipalBuilder builder(String listener) {
         NamedClients clients = named.get(listener);
         return clients == null ? null : clients.builder();
     }
 
-    /// How clients say who they are, by listener.
+    /// Returns the authenticator factories by listener name.
     ///
-    /// @param logins those that log in, who are named then
+    /// @param logins the SASL authenticators, which take precedence and call the principal builder
+    ///   themselves
     Map<String, Authenticator.Factory> authenticators(Map<String, Authenticator.Factory> logins) {
         Map<String, Authenticator.Factory> all = new HashMap<>(named);
         all.putAll(logins);

@@ -15,16 +15,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What a class of the user's says about quotas, asked where it may block. A client is held to the
-/// last answer, which is renewed while it is active; to its first requests the answer may come only
-/// when they are answered, unless they wait for it.
+/// Caches the limits from a custom `ClientQuotaCallback`, which may block and is called on worker
+/// threads. A client is subject to its last cached limits, which are refreshed while it is active.
+/// The limits of a new client may only become available after its first requests have completed,
+/// unless these requests wait for them.
 public final class AskedQuotas implements AutoCloseable {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Clients choose their ids, so there may be any number.
+    /// The cache must be bounded because clients choose their own client IDs.
     private static final int CLIENTS_MAX = 10_000;
 
-    /// More questions do not wait for a class that is slow, as long as no request waits for them.
+    /// The maximum number of calls queued for a slow callback. Calls that a request waits for are
+    /// always queued.
     private static final int QUESTIONS_MAX = 1_000;
 
     private final PluggedQuotas plugged;
@@ -35,9 +37,9 @@ public final class AskedQuotas implements AutoCloseable {
 
     private record Client(Principal principal, String id) {}
 
-    /// @param allowances filled when the answer is there
-    /// @param first completes when there was an answer, or none could be had
-    /// @param askedNanos when the class was asked last
+    /// @param allowances filled when the callback returns
+    /// @param first completes when the first call has returned or failed
+    /// @param askedNanos the time of the last call
     private record Answer(
             Map<QuotaKind, Allowance> allowances,
             CompletableFuture<Void> first,
@@ -53,14 +55,14 @@ public final class AskedQuotas implements AutoCloseable {
             return nowNanos - askedNanos.get() < FRESH_NANOS;
         }
 
-        /// Whether the caller is the one who has to ask.
+        /// Whether the entry is stale and this caller has won the right to refresh it.
         boolean isToBeRenewed(long nowNanos) {
             long asked = askedNanos.get();
             return nowNanos - asked >= FRESH_NANOS && askedNanos.compareAndSet(asked, nowNanos);
         }
     }
 
-    /// @param workers closed with this
+    /// @param workers closed together with this cache
     public AskedQuotas(PluggedQuotas plugged, Clock clock, WorkerPool workers) {
         this.plugged = plugged;
         this.clock = clock;
@@ -71,10 +73,10 @@ public final class AskedQuotas implements AutoCloseable {
         return plugged;
     }
 
-    /// What a client may use, as far as it is known; the rest comes into the same map. Returns at
-    /// once.
+    /// Returns the currently known quotas of a client without blocking. Later results are added to
+    /// the same map.
     ///
-    /// @param built whom a class of the user's has made of the client, if there is one
+    /// @param built the result of the custom principal builder, or null if there is none
     Map<QuotaKind, Allowance> of(
             Principal principal,
             PrincipalBuilder.@Nullable Built built,
@@ -87,7 +89,8 @@ public final class AskedQuotas implements AutoCloseable {
         return answer.allowances();
     }
 
-    /// Runs `then` when there is an answer for a client, be it an old one: at once, or on a worker.
+    /// Runs `callback` once the client has a cached result, even a stale one: immediately, or on a
+    /// worker thread.
     void whenKnown(
             Principal principal,
             PrincipalBuilder.@Nullable Built built,
@@ -101,7 +104,7 @@ public final class AskedQuotas implements AutoCloseable {
         var _ = answer.first().thenRun(then);
     }
 
-    /// What a client may use as far as it was found out before; nobody is asked.
+    /// Returns the cached quotas of a client without calling the callback.
     Map<QuotaKind, Allowance> known(Principal principal, String clientId) {
         Answer answer = answers.get(new Client(principal, ShortName.of(clientId)));
         return answer == null ? Map.of() : answer.allowances();
@@ -115,7 +118,7 @@ public final class AskedQuotas implements AutoCloseable {
         }
         long now = clock.nanoTime();
         if (used.isFull()) {
-            // An active client gets its quota back with the next renewal.
+            // An evicted client that is still active gets its quota back with the next refresh.
             answers.removeIf(answer -> answer.first().isDone() && !answer.isFresh(now));
             used.forgetIdle();
         }
@@ -145,13 +148,13 @@ public final class AskedQuotas implements AutoCloseable {
                     }
                 });
         if (!isAccepted) {
-            // The node stops.
+            // The node is shutting down.
             answer.first().complete(null);
         }
     }
 
-    /// Kafka's own tags keep their place in metric names; any other set of tags stands in for the
-    /// user.
+    /// The standard `user` and `client-id` tags keep their place in metric names. Any other set of
+    /// tags is used as the user name.
     private static SharedQuota shared(QuotaKind kind, PluggedQuotas.Limit limit) {
         Map<String, String> others = new TreeMap<>(limit.sharedBy());
         String user = Objects.requireNonNullElse(others.remove("user"), "");
@@ -162,7 +165,7 @@ public final class AskedQuotas implements AutoCloseable {
                         kind, new TreeMap<>(limit.sharedBy()).toString(), "", limit.perSecond());
     }
 
-    /// How many clients are remembered; for tests.
+    /// The number of cached clients; for tests.
     int clientCount() {
         return answers.size();
     }

@@ -9,7 +9,7 @@ import dev.odradek.wire.message.ShareFetchResponse;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One request of a client that has quotas.
+/// Charges one request to the quotas of its client.
 final class ClientCharge implements RequestQuotas.Charge {
     private static final double PERCENT_PER_NANO = 100 / 1e9;
     private static final long NOT_YET = -1;
@@ -20,7 +20,7 @@ final class ClientCharge implements RequestQuotas.Charge {
     private final long startedNanos;
     private volatile long handlerNanos = NOT_YET;
 
-    /// @param producedBytes size of a produce request; 0 for others
+    /// @param producedBytes the size of a Produce request; 0 for other requests
     ClientCharge(Clock clock, Map<QuotaKind, Allowance> allowances, int producedBytes) {
         this.clock = clock;
         this.allowances = allowances;
@@ -59,7 +59,7 @@ final class ClientCharge implements RequestQuotas.Charge {
         return Math.max(forTime, forBytes);
     }
 
-    /// Who has used nothing does not wait for the others.
+    /// A request that uses none of a shared quota is not throttled for other clients' usage.
     private int count(QuotaKind kind, double amount, long nowNanos) {
         Allowance allowance = allowances.get(kind);
         return allowance == null || amount == 0 ? 0 : allowance.count(amount, nowNanos);

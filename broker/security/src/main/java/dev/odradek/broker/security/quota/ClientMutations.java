@@ -5,9 +5,9 @@ import dev.odradek.controller.spi.ApiError;
 import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.wire.ErrorCode;
 
-/// One request for changes of the cluster, of a client that has a quota for them. Whoever has used
-/// up the quota is refused, or, where the request is too old to say so, has to wait. A change may
-/// be larger than what is left: else it could never be made. Source: KIP-599.
+/// Applies the controller mutation quota to one request. If the quota is exhausted, the request is
+/// rejected, or throttled if its version does not support the error. A mutation may exceed the
+/// remaining quota, because a large one could otherwise never succeed. Source: KIP-599.
 final class ClientMutations implements MutationQuota {
     private static final ApiError EXCEEDED =
             new ApiError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, null);

@@ -24,31 +24,32 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The quotas of users and clients as they are now. Where nobody has one, a request costs one
-/// volatile read.
+/// The current user and client quotas. If no quota is configured, a request costs one volatile
+/// read.
 ///
-/// Bytes are spread evenly: after a quiet time there may come at once what the quota gives in one
-/// window, and from then on every answer has its client wait until the quota has made up for it.
+/// Throughput is smoothed: after an idle period, a client may burst up to one window's worth of
+/// quota. After that, each response throttles the client until its usage is back within the quota.
 /// Source: KIP-124, KIP-219, KIP-599.
 public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCloseable {
-    /// Clients choose their ids, so there may be any number.
+    /// The cache must be bounded because clients choose their own client IDs.
     private static final int CLIENTS_MAX = 10_000;
 
     private static final int REMEMBERED_ID_MAX = 256;
 
-    /// A fetch gets no more than makes its client wait for this part of a window.
+    /// A fetch is limited in size so that its throttle time is at most the window divided by this
+    /// number.
     private static final int FETCHES_PER_WINDOW = 10;
 
     private final Clock clock;
     private final @Nullable AskedQuotas asked;
     private final UsedQuotas used;
 
-    /// Null while nobody has a quota.
+    /// Null while no quota is configured.
     private volatile @Nullable Quotas quotas;
 
-    /// The quotas of one image.
+    /// The quotas of one metadata image.
     ///
-    /// @param clients what they are for each client that was seen since
+    /// @param clients the resolved quotas of each client seen since that image was published
     private record Quotas(
             Map<QuotaKind, QuotaLimits> limits,
             BoundedCache<Client, Map<QuotaKind, Allowance>> clients) {}
@@ -59,14 +60,15 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         this(clock, config, null);
     }
 
-    /// @param asked decides in place of the cluster's metadata; null where those do
+    /// @param asked the custom quota callback that replaces the quotas in the cluster metadata;
+    ///   null if there is none
     public ClientQuotas(Clock clock, BrokerConfig config, @Nullable AskedQuotas asked) {
         this.asked = asked;
         this.clock = clock;
         this.used = new UsedQuotas(clock, config);
     }
 
-    /// Takes the quotas of a new image; on the metadata queue.
+    /// Applies the quotas of a new metadata image. Called on the metadata queue.
     public void onImage(ImageDelta delta, ClusterImage image) {
         if (asked != null) {
             asked.plugged().onImage(delta, image);
@@ -96,7 +98,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         }
         Map<QuotaKind, Allowance> allowances;
         if (now == null) {
-            // Filled later, if the answer is not there yet.
+            // The map is filled later if the callback has not returned yet.
             allowances =
                     requireNonNull(asked)
                             .of(
@@ -123,7 +125,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 clock, allowances, request instanceof ProduceRequest ? sizeBytes : 0);
     }
 
-    /// How many bytes a fetch may get; one batch comes in any case.
+    /// Returns the maximum size of a fetch, in bytes. At least one batch is always returned to the
+    /// client.
     private int room(Allowance fetch) {
         return (int)
                 Math.max(1, fetch.room(used.windowMs() / FETCHES_PER_WINDOW, clock.nanoTime()));
@@ -146,13 +149,15 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 : new ClientMutations(clock, allowance, context.apiVersion() >= refusalSince);
     }
 
-    /// Whether [#of] knows a client only after [#whenKnown].
+    /// Whether a custom quota callback is in use, so that [#of] knows a client's quota only after
+    /// [#whenKnown].
     public boolean areAsked() {
         return asked != null;
     }
 
-    /// Has `then` run when it is known what a client may change: at once, or on a thread that may
-    /// wait. A client that takes another id for each request would never be held to a quota else.
+    /// Runs `callback` once the client's mutation quota is known: immediately, or on a thread that may
+    /// block. Without this wait, a client that uses a new client ID for each request would never be
+    /// subject to a quota.
     public void whenKnown(RequestContext client, Runnable then) {
         if (asked == null) {
             then.run();
@@ -169,7 +174,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         }
     }
 
-    /// What nodes ask of each other must not wait for clients.
+    /// Whether the request is inter-node traffic, which must not be throttled by client quotas.
     private static boolean isOfNode(RequestContext context, Message request) {
         return context.role() == ListenerRole.CONTROLLER
                 || request instanceof WriteTxnMarkersRequest
@@ -177,7 +182,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                         && (fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0));
     }
 
-    /// Clients with very long ids are looked up each time, so that they fill no memory.
+    /// Resolves and caches a client's quotas. Very long client IDs are not cached, to bound memory
+    /// use.
     private Map<QuotaKind, Allowance> allowances(Quotas now, Client client) {
         Map<QuotaKind, Allowance> known = now.clients().get(client);
         if (known != null) {
@@ -205,12 +211,12 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         return found;
     }
 
-    /// What is used of each quota of the kind.
+    /// Returns the current usage of each quota of the given kind.
     public List<ClientUse> uses(QuotaKind kind) {
         return used.now(kind);
     }
 
-    /// How many quotas are remembered with what was used of them; for tests.
+    /// The number of quotas whose usage is tracked; for tests.
     int limiterCount() {
         return used.size();
     }

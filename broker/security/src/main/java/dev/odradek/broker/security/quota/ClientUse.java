@@ -1,9 +1,9 @@
 package dev.odradek.broker.security.quota;
 
-/// What the clients that share a quota use of it now.
+/// The current usage of a quota by the clients that share it.
 ///
-/// @param user whose clients these are; empty for those of all users
-/// @param clientId which of them; empty for all
-/// @param perSecond bytes, or percent of a thread's time
-/// @param waitMs how long the answer to the next request would have to wait
+/// @param user the user name; empty if all users share the quota
+/// @param clientId the client ID; empty if all client IDs share the quota
+/// @param perSecond bytes per second, or the percentage of one thread's time
+/// @param waitMs the throttle time that the next request would get
 public record ClientUse(String user, String clientId, double perSecond, long waitMs) {}

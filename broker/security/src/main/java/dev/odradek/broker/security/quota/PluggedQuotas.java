@@ -7,20 +7,20 @@ import dev.odradek.wire.Principal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A class of the user's that decides on quotas. It may block.
+/// A custom quota callback. Its methods may block.
 public interface PluggedQuotas {
-    /// The quota of some clients.
+    /// A quota that a group of clients shares.
     ///
-    /// @param sharedBy what those have in common who use it together
+    /// @param sharedBy the metric tags that identify the group
     record Limit(Map<String, String> sharedBy, double perSecond) {}
 
-    /// The quotas of a client, without the kinds of which it has none; null when nobody can tell,
-    /// so that those hold that it had.
+    /// Returns the quotas of a client, omitting the kinds for which it has none. Returns null if
+    /// the callback fails, in which case the previous quotas remain in force.
     ///
-    /// @param built whom a class of the user's has made of the client, if there is one
+    /// @param built the result of the custom principal builder, or null if there is none
     @Nullable Map<QuotaKind, Limit> limits(
             Principal principal, PrincipalBuilder.@Nullable Built built, String clientId);
 
-    /// Tells it what has changed in the cluster; on the metadata queue.
+    /// Notifies the callback of metadata changes. Called on the metadata queue.
     void onImage(ImageDelta delta, ClusterImage image);
 }

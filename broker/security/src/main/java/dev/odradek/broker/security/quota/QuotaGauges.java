@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What clients use of their quotas. Nothing is told of those that have none.
+/// Metrics for quota usage. Clients without a quota have none.
 public final class QuotaGauges {
     private QuotaGauges() {}
 
@@ -37,15 +37,15 @@ public final class QuotaGauges {
         }
     }
 
-    /// A user name as Kafka writes it in quota metrics: percent-encoded, including spaces and
-    /// asterisks. Client ids are not encoded. Source: Kafka Sanitizer, ClientQuotaManager.
+    /// Returns a user name as Kafka writes it in quota metrics: percent-encoded, including spaces
+    /// and asterisks. Client IDs are not encoded. Source: Kafka Sanitizer, ClientQuotaManager.
     private static String sanitized(String user) {
         return URLEncoder.encode(user, StandardCharsets.UTF_8)
                 .replace("+", "%20")
                 .replace("*", "%2A");
     }
 
-    /// Whom a quota is for, as names tell it.
+    /// The tags that identify a quota's entity in a metric name.
     private enum Form {
         USER(",user=*"),
         CLIENT_ID(",client-id=*"),
@@ -57,8 +57,8 @@ public final class QuotaGauges {
             this.keys = keys;
         }
 
-        /// @param user value of the `user` key
-        /// @return the values of the keys; null when the quota is for others
+        /// @param user the value of the `user` key
+        /// @return the values of the keys, or null if the quota's entity has another form
         @Nullable List<String> values(ClientUse use, String user) {
             boolean fits =
                     use.user().isEmpty() == (this == CLIENT_ID)
@@ -74,8 +74,8 @@ public final class QuotaGauges {
         }
     }
 
-    /// Those of one kind and of one form of name. Whoever reads them one by one, as by JMX, gets
-    /// them as they were a moment ago, since there may be thousands.
+    /// The metrics of one quota kind and one name form. There may be thousands, so individual
+    /// lookups, such as those from JMX, are served from a recent snapshot.
     private static final class Uses implements MetricSource {
         private static final long MOMENT_MS = 1_000;
 
@@ -86,7 +86,7 @@ public final class QuotaGauges {
         private final Form form;
         private volatile Known known = new Known(Long.MIN_VALUE, Map.of());
 
-        /// @param untilMs how long they do
+        /// @param untilMs the monotonic time at which the snapshot expires
         private record Known(long untilMs, Map<List<String>, Metric> metrics) {}
 
         Uses(ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form) {

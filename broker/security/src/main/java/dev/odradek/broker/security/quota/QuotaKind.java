@@ -3,7 +3,7 @@ package dev.odradek.broker.security.quota;
 import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.table.EntityQuotaSettings;
 
-/// What a quota limits.
+/// The resource that a quota limits.
 public enum QuotaKind {
     /// Bytes of produce requests.
     PRODUCE(EntityQuotaSettings.PRODUCER_BYTE_RATE),
@@ -20,7 +20,7 @@ public enum QuotaKind {
         this.key = setting.name();
     }
 
-    /// Its name in the cluster's metadata.
+    /// The quota's key in the cluster metadata.
     public String key() {
         return key;
     }

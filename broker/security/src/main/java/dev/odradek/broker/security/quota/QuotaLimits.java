@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The quotas of one kind: tells which one holds for a client, and who shares it. Source: Kafka
-/// 4.3.1 ClientQuotaManager.
+/// The configured quotas of one kind. Resolves which quota applies to a client, and which clients
+/// share it. Source: Kafka 4.3.1 ClientQuotaManager.
 final class QuotaLimits {
-    /// How a quota names its users, or its client ids.
+    /// How a quota entity specifies its user or client ID.
     private enum Naming {
         BY_NAME,
         AS_DEFAULT,
         NOT_AT_ALL
     }
 
-    /// The first that there is holds.
+    /// Entity forms in order of precedence. The first that has a quota applies.
     private static final List<Rule> PRECEDENCE =
             List.of(
                     new Rule(Naming.BY_NAME, Naming.BY_NAME),
@@ -60,13 +60,13 @@ final class QuotaLimits {
                 });
     }
 
-    /// Whether nobody has a quota of the kind.
+    /// Whether no quota of this kind is configured.
     boolean isEmpty() {
         return perSecond.isEmpty();
     }
 
-    /// The quota that holds for a client; null when it has none. One without an id has only what
-    /// its user has.
+    /// Returns the quota that applies to a client, or null if there is none. A client with an empty
+    /// client ID is subject only to user quotas.
     @Nullable SharedQuota of(String user, String clientId) {
         for (Rule rule : PRECEDENCE) {
             if (clientId.isEmpty() && rule.clientId() != Naming.NOT_AT_ALL) {

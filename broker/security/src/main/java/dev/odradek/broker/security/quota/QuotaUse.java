@@ -4,11 +4,12 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.RateLimiter;
 
-/// What all clients have used of a quota that they share.
+/// The combined usage of the clients that share a quota.
 ///
 /// Threads: any.
 final class QuotaUse {
-    /// Meters count whole numbers, and a request takes a small part of a percent.
+    /// Scales request percentages, because meters count integers and a request uses a small
+    /// fraction of a percent.
     private static final double FINE = 1e6;
 
     private final RateLimiter limiter;
@@ -30,7 +31,7 @@ final class QuotaUse {
         meter.mark(Math.round(amount * unit), nowNanos);
     }
 
-    /// How much was used in a second, over the last minute.
+    /// Returns the usage per second, averaged over the last minute.
     double perSecond() {
         return meter.perSecondInMinute() / unit;
     }

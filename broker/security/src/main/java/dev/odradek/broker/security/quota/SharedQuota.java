@@ -1,9 +1,9 @@
 package dev.odradek.broker.security.quota;
 
-/// A quota and the clients that use it together.
+/// A quota and the group of clients that share it.
 ///
-/// @param user whose clients these are; empty for those of all users
-/// @param clientId which of them; empty for all
+/// @param user the user name; empty if all users share the quota
+/// @param clientId the client ID; empty if all client IDs share the quota
 record SharedQuota(QuotaKind kind, String user, String clientId, double perSecond) {
     SharedQuota {
         user = ShortName.of(user);

@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// Names as they are remembered. Clients choose their ids, which may have 32 KiB: of a long one its
-/// hash is kept, so that many do not fill the memory.
+/// Bounds the length of cached names. Clients choose their own client IDs, which may be up to 32
+/// KiB, so a long name is replaced by its hash to limit memory use.
 final class ShortName {
     private static final int KEPT_LENGTH_MAX = 256;
 
@@ -22,7 +22,7 @@ final class ShortName {
                             .digest(name.getBytes(StandardCharsets.UTF_8));
             return "sha256:" + HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("Every Java platform must support SHA-256", e);
         }
     }
 }

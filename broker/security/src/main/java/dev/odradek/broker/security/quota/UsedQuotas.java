@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What was used of each quota. Threads: any.
+/// Tracks the usage of each quota. Threads: any.
 final class UsedQuotas {
     private static final long MS_PER_SECOND = 1_000;
 
-    /// Clients choose their ids, and each may have a quota of its own.
+    /// The minimum size at which idle quotas are evicted. Clients choose their own client IDs, and
+    /// each ID may have its own quota.
     private static final int MANY = 20_000;
 
     private final Clock clock;
@@ -24,7 +25,8 @@ final class UsedQuotas {
     private final long mutationsRememberedMs;
     private final Map<SharedQuota, QuotaUse> limiters = new ConcurrentHashMap<>();
 
-    /// Rises with those that are in use, so that they are not looked through again and again.
+    /// The size that triggers the next eviction. Grows with the number of active quotas, to avoid
+    /// repeated scans.
     private volatile int fullAt = MANY;
 
     UsedQuotas(Clock clock, BrokerConfig config) {
@@ -38,7 +40,7 @@ final class UsedQuotas {
                                 * MS_PER_SECOND);
     }
 
-    /// Both settings may be as large as an integer can be.
+    /// Multiplies without overflow, because both settings may be as large as `Integer.MAX_VALUE`.
     private static long product(int windows, long windowMs) {
         return (long) ((double) windows * windowMs);
     }
@@ -48,7 +50,7 @@ final class UsedQuotas {
         return windowMs;
     }
 
-    /// A quota with what all have used of it who share it.
+    /// Returns a quota with the combined usage of all clients that share it.
     Allowance of(SharedQuota quota) {
         return new Allowance(
                 quota.perSecond(),
@@ -56,7 +58,7 @@ final class UsedQuotas {
                         quota, _ -> new QuotaUse(quota.kind(), limiter(quota.kind()), clock)));
     }
 
-    /// Each quota of the kind that was used lately.
+    /// Returns the usage of each recently used quota of the given kind.
     List<ClientUse> now(QuotaKind kind) {
         long nowNanos = clock.nanoTime();
         var uses = new ArrayList<ClientUse>();
@@ -81,12 +83,12 @@ final class UsedQuotas {
         };
     }
 
-    /// How many quotas are remembered.
+    /// The number of tracked quotas.
     int size() {
         return limiters.size();
     }
 
-    /// Whether it is time to [#forgetIdle].
+    /// Whether the caller should call [#forgetIdle].
     boolean isFull() {
         return limiters.size() >= fullAt;
     }

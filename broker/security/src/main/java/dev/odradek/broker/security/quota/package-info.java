@@ -1,7 +1,7 @@
-/// What clients may use of the node and of the controller: the quotas in the cluster's metadata,
-/// which of them holds for whom, and what has been used of each.
+/// Client quotas on brokers and controllers: the quotas in the cluster metadata, their resolution
+/// for each client, and the usage of each quota.
 ///
-/// Threads: any. A quota is found without a lock; what was used of it is behind the monitor of its
+/// Threads: any. Quota lookups take no lock; usage is guarded by the monitor of the quota's
 /// [dev.odradek.base.time.RateLimiter].
 @NullMarked
 package dev.odradek.broker.security.quota;

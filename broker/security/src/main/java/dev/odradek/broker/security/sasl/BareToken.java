@@ -5,7 +5,7 @@ import dev.odradek.wire.codec.MessageWriter;
 import dev.odradek.wire.codec.RawTaggedField;
 import java.util.List;
 
-/// A token as clients exchange it that begin with SaslHandshake version 0: the frame is the token.
+/// A raw SASL token, as exchanged after SaslHandshake version 0: the frame contains only the token.
 @SuppressWarnings("ArrayRecordComponent") // written, never compared
 record BareToken(byte[] token) implements Message {
     @Override

@@ -8,8 +8,8 @@ import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One login of a client by one mechanism, judged on a worker where that may take long. No two
-/// threads are at its exchange at once.
+/// One authentication attempt of a client with one mechanism. Steps that may be slow run on a
+/// worker thread. The exchange is never used by two threads at once.
 @OwnedBy("the connection's event loop")
 final class LoginAttempt {
     private final ConnectionState connection;
@@ -19,7 +19,7 @@ final class LoginAttempt {
     private final ServerExchange exchange;
     private boolean isAtWork;
 
-    /// @param inRequests whether tokens come in SaslAuthenticate
+    /// @param inRequests whether tokens are wrapped in SaslAuthenticate requests
     LoginAttempt(
             ConnectionState connection,
             String mechanism,
@@ -44,15 +44,16 @@ final class LoginAttempt {
         return inRequests;
     }
 
-    /// Whether the client waits for a worker after each token.
+    /// Whether each token is evaluated on a worker thread.
     boolean blocks() {
         return offer.mechanism().blocks();
     }
 
-    /// Judges what the client sent. If the client is gone before its turn, nothing is done for it:
-    /// others wait.
+    /// Evaluates a token from the client. If the client disconnects while the token is queued, the
+    /// work is skipped so that it does not delay other clients.
     ///
-    /// @param onVerdict told on the loop, unless the client has disconnected and was not rejected
+    /// @param onVerdict called on the event loop, unless the client has disconnected and was not
+    ///   rejected
     void judge(byte[] token, ResponseSlot slot, Consumer<ServerExchange.Verdict> onVerdict) {
         if (!blocks()) {
             onVerdict.accept(exchange.next(token));
@@ -83,7 +84,7 @@ final class LoginAttempt {
 
     private void onLoop(Runnable task) {
         if (!connection.loop().tryExecute(task)) {
-            // The node stops, and the connection has ended.
+            // The node is shutting down and the connection is closed.
             exchange.dispose();
         }
     }
@@ -111,22 +112,23 @@ final class LoginAttempt {
 
     private void gone(ResponseSlot slot) {
         isAtWork = false;
-        slot.close(CloseReason.LOST, "gone before its login was judged");
+        slot.close(CloseReason.LOST, "the client disconnected before authentication completed");
         dispose();
     }
 
-    /// The client must not wait for an answer that never comes.
+    /// Closes the connection, so that the client does not wait for a response that will never be
+    /// sent.
     private void failed(ResponseSlot slot, Throwable bug) {
         boolean isGone = !connection.isOpen();
         isAtWork = false;
-        slot.close(CloseReason.BUG, "judging its login failed: " + bug);
+        slot.close(CloseReason.BUG, "unexpected error during authentication: " + bug);
         if (isGone) {
             dispose();
         }
     }
 
-    /// No token comes any more, and nobody asks for the login; called once. A worker that is still
-    /// at it finishes first.
+    /// Releases the exchange once no further token is expected and its result is no longer needed.
+    /// Called once. A worker thread that is still evaluating a token finishes first.
     void end() {
         if (!isAtWork) {
             dispose();
@@ -139,7 +141,7 @@ final class LoginAttempt {
             return;
         }
         if (!offer.workers().tryExecute(exchange::dispose)) {
-            // The node stops: nobody is kept waiting.
+            // The node is shutting down, so blocking here delays no client.
             exchange.dispose();
         }
     }

@@ -7,8 +7,9 @@ import dev.odradek.base.time.Clock;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// How long a client may take for its first login. Only the time in which the node waits for the
-/// client counts: after a restart thousands log in at once, and their tokens wait for a worker.
+/// The timeout for a client's initial authentication. Only time spent waiting for the client
+/// counts, because after a restart thousands of clients authenticate at once and their tokens queue
+/// for a worker thread.
 @OwnedBy("the connection's event loop")
 final class LoginDeadline {
     private final TaskQueue loop;
@@ -18,7 +19,7 @@ final class LoginDeadline {
     private long sinceNanos;
     private @Nullable ScheduledTask timer;
 
-    /// @param onEnd run at most once, on the loop
+    /// @param onEnd run at most once, on the event loop
     LoginDeadline(TaskQueue loop, Clock clock, long leftMs, Runnable onEnd) {
         this.loop = loop;
         this.clock = clock;
@@ -26,7 +27,7 @@ final class LoginDeadline {
         this.onEnd = onEnd;
     }
 
-    /// The node waits for the client.
+    /// Starts or resumes the timer, while the node waits for the client.
     void run() {
         if (timer == null) {
             sinceNanos = clock.nanoTime();
@@ -35,7 +36,7 @@ final class LoginDeadline {
         }
     }
 
-    /// The client waits for the node, or for nothing any more.
+    /// Pauses the timer, while the client waits for the node or after authentication has finished.
     void pause() {
         ScheduledTask running = timer;
         if (running != null) {

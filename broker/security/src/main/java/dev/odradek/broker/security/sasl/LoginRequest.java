@@ -8,31 +8,31 @@ import dev.odradek.wire.codec.MessageReader;
 import dev.odradek.wire.message.RequestHeader;
 import io.netty.buffer.ByteBuf;
 
-/// A request of the login itself, which no handler sees.
+/// A request that is part of authentication and never reaches a request handler.
 record LoginRequest<Q extends Message, R extends Message>(
         Api<Q, R> api, short version, int correlationId, Q message) {
 
-    /// The API key of a frame; -1 when it has none.
+    /// Returns the API key of a frame, or -1 if the frame is too short.
     static short key(ByteBuf frame) {
         return frame.readableBytes() < 2 * Short.BYTES ? -1 : frame.getShort(frame.readerIndex());
     }
 
-    /// The version that the request of a frame has, which must have a [#key].
+    /// Returns the API version of a frame, which must have a [#key].
     static short version(ByteBuf frame) {
         return frame.getShort(frame.readerIndex() + Short.BYTES);
     }
 
-    /// @throws MalformedMessageException when the frame is no such request, or has a version that
-    ///   nobody knows
+    /// @throws MalformedMessageException if the frame is not a request of this API, or its version
+    ///   is unsupported
     static <Q extends Message, R extends Message> LoginRequest<Q, R> read(
             Api<Q, R> api, ByteBuf frame) {
         if (key(frame) != api.key().id()) {
             throw new MalformedMessageException(
-                    0, "API key " + key(frame) + " where " + api + " is due");
+                    0, "expected " + api + " but received API key " + key(frame));
         }
         short version = version(frame);
         if (!api.supports(version)) {
-            throw new MalformedMessageException(0, api + " has no version " + version);
+            throw new MalformedMessageException(0, "unsupported version " + version + " of " + api);
         }
         var reader = new MessageReader(frame);
         var header = RequestHeader.read(reader, api.requestHeaderVersion(version));

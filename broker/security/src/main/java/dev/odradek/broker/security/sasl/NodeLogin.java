@@ -5,7 +5,7 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.peer.PeerLogin;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 
-/// How this node logs in at others, off their event loops.
+/// Authenticates this node to other nodes. Steps run on worker threads, not on event loops.
 record NodeLogin(String mechanism, ClientMechanism client, WorkerPool workers)
         implements PeerLogin {
     @Override
@@ -13,7 +13,7 @@ record NodeLogin(String mechanism, ClientMechanism client, WorkerPool workers)
         ClientMechanism.Exchange exchange = client.begin(address.host());
         return (challenge, onStep) -> {
             if (!workers.tryExecute(() -> onStep.accept(exchange.next(challenge)))) {
-                onStep.accept(new Step.GiveUp("this node stops"));
+                onStep.accept(new Step.GiveUp("this node is shutting down"));
             }
         };
     }

@@ -60,10 +60,11 @@ public final class PasswordLogin {
         this.random = random;
     }
 
-    /// One for each password mechanism that is enabled on the listener, ordered by name.
+    /// Returns one instance for each password mechanism that is enabled on the listener, ordered by
+    /// name.
     ///
     /// @param stored looks up the current SCRAM credential of a user
-    /// @param random cryptographically strong
+    /// @param random must be cryptographically strong
     public static List<PasswordLogin> of(
             Authenticator.Factory listener,
             Function<ScramKey, @Nullable ScramCredential> stored,
@@ -87,7 +88,7 @@ public final class PasswordLogin {
         return scram != null;
     }
 
-    /// Takes milliseconds, or as long as a plug-in does.
+    /// Verifies the password. Blocks for milliseconds, or for as long as a plug-in takes.
     public Result authenticate(ConnectionState connection, String user, String password) {
         var who = new UserPassword(user, password);
         // Read first: if the password changes during the exchange, the result is revoked.
@@ -126,7 +127,7 @@ public final class PasswordLogin {
         return () -> credential != null && credential.equals(stored.apply(key));
     }
 
-    /// Returns the last verdict; null if there was none.
+    /// Runs the exchange and returns its final result, or null if it did not complete.
     private ServerExchange.@Nullable Verdict exchange(
             ConnectionState connection, UserPassword who) {
         ClientMechanism mechanism =

@@ -5,7 +5,7 @@ import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import java.nio.charset.StandardCharsets;
 
-/// PLAIN, as the one who logs in: a single token. Source: RFC 4616.
+/// The client side of PLAIN, which sends a single token. Source: RFC 4616.
 record PlainClient(UserPassword who) implements ClientMechanism {
     @Override
     public Exchange begin(String host) {

@@ -11,18 +11,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// PLAIN: the users are options of the JAAS entry, `user_alice="alice-secret"`. Source: RFC 4616;
-/// Kafka 4.3.1 PlainSaslServer, whose texts clients see.
+/// The server side of PLAIN. Users are defined by options of the JAAS entry, such as
+/// `user_alice="alice-secret"`. Source: RFC 4616; Kafka 4.3.1 PlainSaslServer, whose error messages
+/// clients see.
 final class PlainServer implements ServerMechanism, ServerExchange {
     private static final String USER = "user_";
 
-    /// In place of the password of a user who does not exist: compared as any other, and equal to
-    /// nothing that a client can send.
+    /// The placeholder password of an unknown user. It is compared like any other password, and no
+    /// client can send a value equal to it.
     private static final String NOBODY = "\0";
 
     private final Map<String, String> passwords = new HashMap<>();
 
-    /// @param entries those of other login modules have no users
+    /// @param entries the JAAS entries; those of other login modules are ignored
     PlainServer(List<JaasEntry> entries) {
         for (JaasEntry entry : entries) {
             if (entry.module() == JaasEntry.Module.PLAIN) {
@@ -60,8 +61,8 @@ final class PlainServer implements ServerMechanism, ServerExchange {
             return new Refused(
                     "Authentication failed: Invalid username or password",
                     passwords.containsKey(user)
-                            ? "wrong password for user " + LogText.quoted(user)
-                            : "the JAAS entry has no option user_" + LogText.quoted(user));
+                            ? "invalid password for user " + LogText.quoted(user)
+                            : "unknown user: the JAAS entry has no option user_" + LogText.quoted(user));
         }
         if (!parts[0].isEmpty() && !parts[0].equals(user)) {
             return told(

@@ -41,11 +41,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The logins of a node as its settings want them.
+/// Builds a node's SASL servers and clients from its settings.
 public final class Sasl implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Sasl.class);
 
-    /// For classes of the users', which may ask other servers.
+    /// The minimum pool size for custom classes, which may call other servers.
     private static final int WORKERS_OF_USERS = 16;
 
     private static final int KEY_READS_MAX = 10;
@@ -66,10 +66,10 @@ public final class Sasl implements AutoCloseable {
     private final PluggedSasl plugged;
     private final Function<String, @Nullable PrincipalBuilder> builders;
 
-    /// @param random nobody can guess what it yields; used by several threads
-    /// @param image the cluster as this node knows it; asked from the first connection on
-    /// @param plugged asked where the settings name classes of the user's
-    /// @param builders the class of the user's that names clients of a listener, if there is one
+    /// @param random must be cryptographically strong and thread-safe
+    /// @param image the current metadata image; not called before the first connection is accepted
+    /// @param plugged used where the settings name custom classes
+    /// @param builders returns the custom principal builder of a listener, or null if it has none
     public Sasl(
             BrokerConfig config,
             Disk disk,
@@ -90,7 +90,8 @@ public final class Sasl implements AutoCloseable {
         this.clusterId = clusterId;
         this.image = image;
         this.workers = tasks.pool("login", threads());
-        // Of their own, for a provider of tokens that does not answer must not keep clients out.
+        // This is a separate pool, so that an unresponsive token provider does not block client
+        // authentication.
         this.ownLogins = tasks.pool("own-login", 1);
         this.keyReader = tasks.queue("issuer-keys", KEY_READS_MAX);
         this.gssapi = new GssapiSetup(config, disk, clock, tasks, random);
@@ -100,10 +101,10 @@ public final class Sasl implements AutoCloseable {
         return new ThreadCounts(config, tasks.processors()).networkWork();
     }
 
-    /// How clients log in at a listener.
+    /// Returns the authenticator factory for the clients of a listener.
     ///
-    /// @throws InvalidSettingException when the settings do not say it, or ask for what is not
-    ///   built
+    /// @throws InvalidSettingException if the settings are incomplete or require an unsupported
+    ///   feature
     public Authenticator.Factory listener(String listener) {
         Map<String, SaslListener.Offer> offers = new HashMap<>();
         for (String mechanism : mechanisms(listener)) {
@@ -136,8 +137,8 @@ public final class Sasl implements AutoCloseable {
                 clock);
     }
 
-    /// Classes of the users' have threads of their own at each listener: one that waits must not
-    /// keep out the clients of others, nor the other brokers.
+    /// Each listener with custom classes has its own pool, so that a blocked class does not delay
+    /// the clients of other listeners or the other brokers.
     private WorkerPool workers(String listener, String mechanism) {
         return plugs(listener, mechanism).serves() || builders.apply(listener) != null
                 ? workersOfUsers(listener)
@@ -150,33 +151,24 @@ public final class Sasl implements AutoCloseable {
                 name -> tasks.pool("login-" + name, Math.max(WORKERS_OF_USERS, threads())));
     }
 
-    /// How this node logs in at other brokers.
+    /// Returns the SASL client with which this node authenticates to other brokers.
     ///
-    /// @param listener that the brokers use among themselves
-    /// @throws InvalidSettingException as [#listener] does
+    /// @param listener the inter-broker listener
+    /// @throws InvalidSettingException under the same conditions as [#listener]
     public PeerLogin atBrokers(String listener) {
         Setting<String> setting = SaslSettings.SASL_MECHANISM_INTER_BROKER_PROTOCOL;
         String mechanism = config.getForListener(listener, setting);
         if (!mechanisms(listener).contains(mechanism)) {
             throw new InvalidSettingException(
-                    "Invalid value "
-                            + mechanism
-                            + " for configuration "
-                            + setting
-                            + ": must be among "
-                            + SaslSettings.SASL_ENABLED_MECHANISMS
-                            + "="
-                            + String.join(",", mechanisms(listener))
-                            + ", since brokers use listener "
-                            + listener);
+                    "Invalid value " + mechanism + " for configuration " + setting + ": must be included in " + SaslSettings.SASL_ENABLED_MECHANISMS + "=" + String.join(",", mechanisms(listener)) + ", because " + listener + " is the inter-broker listener");
         }
         return login(listener, mechanism);
     }
 
-    /// How this node logs in at controllers.
+    /// Returns the SASL client with which this node authenticates to controllers.
     ///
-    /// @param listener the first of the controllers' listeners
-    /// @throws InvalidSettingException as [#listener] does
+    /// @param listener the first controller listener
+    /// @throws InvalidSettingException under the same conditions as [#listener]
     public PeerLogin atControllers(String listener) {
         return login(
                 listener,
@@ -262,7 +254,7 @@ public final class Sasl implements AutoCloseable {
         if (mechanism.equals(OAuthSetup.MECHANISM)) {
             return new NodeLogin(mechanism, oauth(listener, entries).client(random), ownLogins);
         }
-        String purpose = "the login at other nodes by " + mechanism + " at listener " + listener;
+        String purpose = "authentication to other nodes with " + mechanism + " on listener " + listener;
         ScramMechanism scram = ScramMechanism.of(mechanism);
         if (scram != null) {
             return new NodeLogin(

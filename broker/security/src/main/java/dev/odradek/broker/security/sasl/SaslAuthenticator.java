@@ -22,24 +22,24 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The logins of one connection.
+/// The SASL authentication state machine of one connection.
 ///
 /// ```
-///   NEW --ApiVersions--> VERSIONS_TOLD --SaslHandshake--> TOKENS --accepted--> KNOWN
-///     \--------------------SaslHandshake-------------------^  ^                 |
-///                                                             \--SaslHandshake--/ before the
-///   anything else, a refusal, or no login in time: the connection ends            session ends
+///   NEW --ApiVersions--> HANDSHAKE --SaslHandshake--> TOKENS --accepted--> AUTHENTICATED
+///     \--------------------SaslHandshake---------------^  ^                  |
+///                                                         \--SaslHandshake---/ before the
+///   any other request, a failure or a timeout closes the connection            session expires
 /// ```
 ///
-/// After SaslHandshake version 0 the tokens are bare frames, from version 1 on they come in
-/// SaslAuthenticate. A client that logs in again must stay who it was, by the same mechanism.
-/// Source: KIP-43, KIP-152, KIP-368; Kafka 4.3.1 SaslServerAuthenticator.
+/// After SaslHandshake version 0, tokens are sent as raw frames; from version 1 on, they are
+/// wrapped in SaslAuthenticate. A client that re-authenticates must keep its principal and
+/// mechanism. Source: KIP-43, KIP-152, KIP-368; Kafka 4.3.1 SaslServerAuthenticator.
 @OwnedBy("the connection's event loop")
 final class SaslAuthenticator implements Authenticator {
-    /// A client that takes longer to say who it is is sent away.
+    /// A client that takes longer to authenticate is disconnected.
     private static final long LOGIN_MS_MAX = 30_000;
 
-    /// A client may not begin to log in again sooner than this after the last time.
+    /// The minimum time between the starts of two re-authentications.
     private static final long REPEAT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     /// From this version on, ApiVersions names the client software. Source: KIP-511.
@@ -52,9 +52,9 @@ final class SaslAuthenticator implements Authenticator {
         KNOWN
     }
 
-    /// A login that succeeded.
+    /// An authenticated session.
     ///
-    /// @param endNanos when the next one must have begun, if it has an end
+    /// @param endNanos the time by which re-authentication must start, if the session expires
     private record Session(String mechanism, Principal principal, boolean hasEnd, long endNanos) {}
 
     private final SaslListener listener;
@@ -80,9 +80,7 @@ final class SaslAuthenticator implements Authenticator {
                         LOGIN_MS_MAX,
                         () ->
                                 gate.refuse(
-                                        "no login within "
-                                                + TimeUnit.MILLISECONDS.toSeconds(LOGIN_MS_MAX)
-                                                + " s"));
+                                        "authentication timed out after " + TimeUnit.MILLISECONDS.toSeconds(LOGIN_MS_MAX) + " s"));
         deadline.run();
         connection.whenClosed(this::onClosed);
     }
@@ -109,7 +107,7 @@ final class SaslAuthenticator implements Authenticator {
                 case KNOWN -> takesLater(frame, slot);
             };
         } catch (MalformedMessageException e) {
-            slot.close(CloseReason.MALFORMED, "in place of a login: " + e.getMessage());
+            slot.close(CloseReason.MALFORMED, "invalid request during SASL authentication: " + e.getMessage());
             return true;
         }
     }
@@ -118,7 +116,7 @@ final class SaslAuthenticator implements Authenticator {
         short key = LoginRequest.key(frame);
         if (key == ApiKey.API_VERSIONS.id() && (state == State.NEW || wasSoftwareRejected())) {
             hasSentSoftware = LoginRequest.version(frame) >= FIRST_VERSION_WITH_SOFTWARE;
-            // After a version that is not served the client asks once more.
+            // After an unsupported version, the client sends ApiVersions again.
             if (LoginRequest.version(frame) <= Apis.API_VERSIONS.highestStableVersion()) {
                 state = State.VERSIONS_TOLD;
             }
@@ -129,10 +127,7 @@ final class SaslAuthenticator implements Authenticator {
         } else {
             slot.close(
                     CloseReason.AUTHENTICATION,
-                    "a request with API key "
-                            + key
-                            + " came before the login; does the client have security.protocol="
-                            + "SASL_PLAINTEXT or SASL_SSL?");
+                    "Unexpected Kafka request with API key " + key + " during SASL handshake; check that the client has" + " security.protocol=SASL_PLAINTEXT or SASL_SSL");
         }
         return true;
     }
@@ -159,7 +154,7 @@ final class SaslAuthenticator implements Authenticator {
         if (now - known.endNanos() > 0) {
             slot.close(
                     CloseReason.SESSION_OVER,
-                    "the session of " + known.principal() + " is over, and no new login came");
+                    "the session of " + known.principal() + " expired without re-authentication");
             return true;
         }
         return false;
@@ -176,10 +171,7 @@ final class SaslAuthenticator implements Authenticator {
             refuse(
                     slot,
                     request.answer(response),
-                    "the mechanism "
-                            + LogText.quoted(mechanism)
-                            + " is not among "
-                            + listener.names());
+                    "unsupported SASL mechanism " + LogText.quoted(mechanism) + "; the enabled mechanisms are " + listener.names());
             return;
         }
         attempt = new LoginAttempt(connection, mechanism, offer, request.version() >= 1);
@@ -190,7 +182,7 @@ final class SaslAuthenticator implements Authenticator {
     private void onToken(ByteBuf frame, ResponseSlot slot) {
         LoginAttempt current = attempt;
         if (current == null) {
-            slot.close(CloseReason.BUG, "a token without a login");
+            slot.close(CloseReason.BUG, "received a SASL token with no authentication in progress");
             return;
         }
         Session known = session;
@@ -266,10 +258,10 @@ final class SaslAuthenticator implements Authenticator {
     }
 
     private static String logged(LoginAttempt current, String reason) {
-        return current.mechanism() + " login failed: " + reason;
+        return current.mechanism() + " authentication failed: " + reason;
     }
 
-    /// @return how long the session lasts; 0 when it has no end
+    /// @return the session lifetime in ms, or 0 if the session does not expire
     private long admit(LoginAttempt current, ServerExchange.Accepted accepted) {
         deadline.pause();
         long lifetimeMs = current.offer().sessionLifetimeMs(accepted, listener.clock().wallMs());
@@ -312,7 +304,8 @@ final class SaslAuthenticator implements Authenticator {
         }
     }
 
-    /// The answer to a token that is refused; bare tokens have none.
+    /// Returns the error response for a rejected token, or null for raw tokens, which get no
+    /// response.
     private static @Nullable Answer failure(
             @Nullable LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request,
             String told) {
@@ -324,7 +317,7 @@ final class SaslAuthenticator implements Authenticator {
                                 .errorMessage(told));
     }
 
-    /// Does not tell whether the user exists.
+    /// Returns a generic error message that does not reveal whether the user exists.
     private String vague(LoginAttempt current) {
         return "Authentication failed during "
                 + (session == null ? "authentication" : "re-authentication")
@@ -332,7 +325,8 @@ final class SaslAuthenticator implements Authenticator {
                 + current.mechanism();
     }
 
-    /// Answers and ends the connection, after a pause for those who guess.
+    /// Sends the response and closes the connection, after a delay that slows down password
+    /// guessing.
     private void refuse(ResponseSlot slot, @Nullable Answer answer, String reason) {
         slot.releaseFrame();
         deadline.pause();

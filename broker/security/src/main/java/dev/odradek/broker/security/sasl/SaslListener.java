@@ -11,20 +11,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/// How clients of one listener log in.
+/// The SASL configuration of one listener.
 ///
-/// @param offers by the name of the mechanism
+/// @param offers the enabled mechanisms, by name
 /// @param frameBytesMax `sasl.server.max.receive.size`
 /// @param failureDelayMs `connection.failed.authentication.delay.ms`
 record SaslListener(Map<String, Offer> offers, int frameBytesMax, int failureDelayMs, Clock clock)
         implements Authenticator.Factory {
 
-    /// A mechanism that may be chosen.
+    /// A mechanism that is enabled on the listener.
     ///
-    /// @param sessionMsMax `connections.max.reauth.ms`; 0 for sessions without an end
-    /// @param workers judge the clients' tokens if the mechanism blocks
+    /// @param sessionMsMax `connections.max.reauth.ms`; 0 if sessions do not expire
+    /// @param workers the threads that evaluate tokens if the mechanism blocks
     record Offer(ServerMechanism mechanism, long sessionMsMax, WorkerPool workers) {
-        /// Time until the client has to authenticate again; [Long#MAX_VALUE] for never.
+        /// Returns the time until the client must re-authenticate, or [Long#MAX_VALUE] if it never
+        /// has to.
         long sessionLifetimeMs(ServerExchange.Accepted accepted, long wallMs) {
             long credentialMs =
                     accepted.expiresMs() == ServerExchange.Accepted.NEVER
@@ -38,7 +39,8 @@ record SaslListener(Map<String, Offer> offers, int frameBytesMax, int failureDel
         offers = Map.copyOf(offers);
     }
 
-    /// The names in the order in which Kafka lists them, since clients show the list to people.
+    /// Returns the mechanism names in the order in which Kafka lists them, because clients show the
+    /// list in error messages.
     List<String> names() {
         return new ArrayList<>(new HashSet<>(offers.keySet()));
     }

@@ -22,7 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether one mechanism of a listener runs on the built-in implementation, or on Kafka's
-/// classes with the configured plug-ins. Whatever the built-in one cannot do is left to Kafka's.
+/// classes with the configured plug-ins. Kafka's classes are used for everything that the built-in
+/// implementation does not support.
 record SaslPlugs(BrokerConfig config, String listener, String mechanism) {
     /// Whether Kafka's classes authenticate the clients.
     boolean serves() {
@@ -58,7 +59,7 @@ record SaslPlugs(BrokerConfig config, String listener, String mechanism) {
         return isCustom(SASL_LOGIN_CLASS)
                 || (isCustom(SASL_LOGIN_CALLBACK_HANDLER_CLASS) && !sendsUnsecuredTokens())
                 || count(entries, JaasEntry.Module.OF_USER) > 0
-                // Their control flags decide which of them log in.
+                // The control flags of the entries determine which of them log in.
                 || (mechanism.equals(GssapiSetup.MECHANISM)
                         && count(entries, JaasEntry.Module.KERBEROS) > 1);
     }
@@ -68,8 +69,8 @@ record SaslPlugs(BrokerConfig config, String listener, String mechanism) {
                 value(SASL_SERVER_CALLBACK_HANDLER_CLASS));
     }
 
-    /// Whether the node issues its own tokens by the `unsecuredLogin*` options. Kafka also needs
-    /// such an option on listeners that accept only signed tokens, where it means nothing.
+    /// Whether the node issues its own tokens from the `unsecuredLogin*` options. Kafka also
+    /// requires such an option on listeners that accept only signed tokens, where it has no effect.
     boolean sendsUnsecuredTokens() {
         if (!isOAuth()) {
             return false;
@@ -113,8 +114,8 @@ record SaslPlugs(BrokerConfig config, String listener, String mechanism) {
         return className != null && !KafkaClasses.isBuiltIn(mechanism, setting, className);
     }
 
-    /// The value that applies to the mechanism. As in Kafka, the server's callback handler and the
-    /// login classes need the mechanism's prefix, except that OAUTHBEARER does without.
+    /// Returns the value that applies to the mechanism. As in Kafka, the server callback handler
+    /// and the login classes require the mechanism prefix, except for OAUTHBEARER.
     private @Nullable String value(Setting<? extends @Nullable String> setting) {
         String own = config.getForMechanism(listener, mechanism, setting);
         return own == null && (isOAuth() || setting.equals(SASL_CLIENT_CALLBACK_HANDLER_CLASS))

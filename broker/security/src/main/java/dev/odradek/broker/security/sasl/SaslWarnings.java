@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds the SASL settings and JAAS options that Kafka accepts and does not use. Using or rejecting
-/// them would break configurations that work with Kafka, so the node logs them at its start.
+/// Finds the SASL settings and JAAS options that Kafka accepts but ignores. Applying or rejecting
+/// them would break configurations that work with Kafka, so the node logs them at startup.
 final class SaslWarnings {
     private static final List<Setting<?>> CLASSES =
             List.of(
@@ -48,7 +48,7 @@ final class SaslWarnings {
 
     private SaslWarnings() {}
 
-    /// One line for each finding about a mechanism that a listener offers.
+    /// Returns the warnings for a mechanism that is enabled on a listener.
     static List<String> of(SaslPlugs plugs) {
         List<String> warnings = new ArrayList<>();
         unprefixed(plugs, SaslSettings.SASL_JAAS_CONFIG, warnings);

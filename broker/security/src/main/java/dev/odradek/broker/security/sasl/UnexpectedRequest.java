@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A request that arrived where SaslAuthenticate was expected. It is never dispatched. Source:
 /// Kafka 4.3.1 SaslServerAuthenticator.
 ///
-/// @param response with ILLEGAL_SASL_STATE; null for a request that expects none
+/// @param response the ILLEGAL_SASL_STATE response; null if the request expects no response
 record UnexpectedRequest(ApiKey key, @Nullable Answer response) {
     private static final ErrorCode ERROR = ErrorCode.ILLEGAL_SASL_STATE;
 

@@ -45,14 +45,15 @@ public final class VerifiedPassword implements PasswordLogin.Result {
         return principal;
     }
 
-    /// Whether it is known to be invalid. Does not block.
+    /// Whether the authentication is known to be invalid. Does not block.
     public boolean hasEnded() {
         return isRevoked
                 || clock.monotonicMs() - verifiedMs > lifetimeMs
                 || !isUnchanged.getAsBoolean();
     }
 
-    /// Whether it is still valid. May block in a plug-in; concurrent callers wait for the result.
+    /// Whether the authentication is still valid. May block in a plug-in; concurrent callers wait
+    /// for the result.
     public synchronized boolean revalidate() {
         if (!hasEnded() && clock.monotonicMs() - recheckedMs >= RECHECK_MS) {
             isRevoked = !isStillAccepted.getAsBoolean();

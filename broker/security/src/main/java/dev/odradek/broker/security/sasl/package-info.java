@@ -1,6 +1,6 @@
 /// SASL in both directions: `SaslAuthenticator` authenticates clients and other nodes, and
 /// `NodeLogin` authenticates this node to others. Start with `Sasl`, which builds both from the
-/// settings. PLAIN and the support for plug-ins (`PluggedSasl`) are in this package. None of it is
+/// settings. PLAIN and the support for plug-ins (`CustomSasl`) are in this package. None of it is
 /// loaded on a node whose listeners all use PLAINTEXT or SSL.
 ///
 /// | sub-package | content |

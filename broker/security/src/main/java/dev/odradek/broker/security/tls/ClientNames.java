@@ -6,17 +6,18 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Who a client is as far as TLS can tell.
+/// Determines the principal of a client from its TLS session.
 @FunctionalInterface
 public interface ClientNames {
-    /// Where clients log in by other means.
+    /// For listeners whose clients authenticate by other means.
     ClientNames NONE = _ -> Principal.ANONYMOUS;
 
-    /// @param session after the handshake
-    /// @return null when the client must not come in
+    /// @param session the session after the handshake
+    /// @return the principal, or null if the client must be rejected
     @Nullable Principal principal(SSLSession session);
 
-    /// By the subject of the client's certificate; who shows none is ANONYMOUS.
+    /// Derives the principal from the subject of the client's certificate. A client without a
+    /// certificate is ANONYMOUS.
     static ClientNames bySubject(PrincipalMapping mapping) {
         return session -> {
             try {

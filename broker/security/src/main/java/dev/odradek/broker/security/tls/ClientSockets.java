@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /// Creates TLS sockets for connections to a server outside the cluster, such as an OAuth provider.
-/// The `ssl.*` options that are given for that server apply, and none of the node's own.
+/// Only the `ssl.*` options given for that server apply, not the node's own.
 public final class ClientSockets extends SSLSocketFactory {
     private final SSLSocketFactory sockets;
     private final List<String> protocols;
@@ -31,8 +31,8 @@ public final class ClientSockets extends SSLSocketFactory {
         this.cipherSuites = cipherSuites;
     }
 
-    /// @param listener whose configuration has the options, for error messages
-    /// @param options by the names of the `ssl.*` settings
+    /// @param listener the listener whose configuration contains the options, for error messages
+    /// @param options the options, keyed by the names of the `ssl.*` settings
     /// @throws InvalidSettingException if an option is invalid, or a store cannot be read
     public static SSLSocketFactory of(
             BrokerConfig node,

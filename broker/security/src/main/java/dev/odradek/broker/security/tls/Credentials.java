@@ -26,14 +26,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What a listener shows and whom it trusts, read at one moment. Immutable.
+/// An immutable snapshot of a listener's keystore and truststore.
 ///
-/// @param settings they were read by
-/// @param keys null where the node shows no certificate
-/// @param trusted whose certificates are accepted
-/// @param hasPlainKeys whether private keys can leave the JDK's key managers
-/// @param chains the certificate chain of each private key in the key store
-/// @param shown the certificates in the key store
+/// @param settings the settings with which the stores were loaded
+/// @param keys null if the node presents no certificate
+/// @param trusted validates the certificates of peers
+/// @param hasPlainKeys whether private keys can be exported from the JDK's key managers
+/// @param chains the certificate chain of each private key in the keystore
+/// @param shown the certificates in the keystore
 public record Credentials(
         TlsSettings settings,
         @Nullable KeyManagerFactory keys,
@@ -42,10 +42,11 @@ public record Credentials(
         List<List<X509Certificate>> chains,
         List<Shown> shown) {
 
-    /// Any cipher will do for a look at a chain alone.
+    /// The authentication type for validating a chain outside a handshake, where any key exchange
+    /// is acceptable.
     private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
-    /// A certificate in the key store.
+    /// A certificate in the keystore.
     record Shown(String alias, X509Certificate certificate) {
         Set<List<?>> names() throws CertificateException {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
@@ -53,16 +54,17 @@ public record Credentials(
         }
     }
 
-    /// What a node does with a listener's settings.
+    /// How a node uses a listener's TLS settings.
     ///
-    /// @param serves whether others connect to it here
-    /// @param connects whether it connects to others there
-    /// @param amongBrokers whether both are brokers
+    /// @param serves whether the node accepts connections on this listener
+    /// @param connects whether the node connects to this listener on other nodes
+    /// @param amongBrokers whether this is the inter-broker listener
     public record Use(boolean serves, boolean connects, boolean amongBrokers) {}
 
-    /// Reads stores, and checks that connections can come about with them.
+    /// Loads the stores and verifies that connections can be established with them.
     ///
-    /// @throws InvalidSettingException when they cannot, with one line that says what to do
+    /// @throws InvalidSettingException if they cannot, with a one-line message that says how to fix
+    ///   it
     static Credentials read(TlsSettings settings, Use use, Disk disk, long nowMs) {
         settings.check();
         Credentials credentials = load(settings, use, new StoreReader(settings, disk), nowMs);
@@ -77,7 +79,7 @@ public record Credentials(
         if (keys == null && needsKeyStore && use.serves()) {
             throw settings.refusal(
                     SslSettings.SSL_KEYSTORE_LOCATION,
-                    "it is not set, and a listener that speaks TLS needs a key and a certificate");
+                    "it is not set, but a TLS listener requires a private key and a certificate");
         }
         TlsSettings.ClientAuth clientAuth =
                 use.serves() ? settings.clientAuth() : TlsSettings.ClientAuth.NONE;
@@ -116,9 +118,8 @@ public record Credentials(
             throw settings.refusal(
                     keys.source(),
                     own
-                            ? "ssl.key.password is wrong"
-                            : "its private key has another password than the store: set"
-                                    + " ssl.key.password");
+                            ? "ssl.key.password is incorrect"
+                            : "the private key has a different password than the" + " keystore: set ssl.key.password");
         } catch (GeneralSecurityException e) {
             throw settings.refusal(keys.source(), "it cannot be used: " + e.getMessage());
         }
@@ -130,11 +131,12 @@ public record Credentials(
             return KeyManagerFactory.getInstance(settings.get(setting));
         } catch (GeneralSecurityException _) {
             throw settings.refusal(
-                    setting, "this JVM has no such algorithm; SunX509 and PKIX are usual");
+                    setting, "this JVM does not support the algorithm; common values are SunX509" + " and PKIX");
         }
     }
 
-    /// A custom key manager may obtain its keys elsewhere, as that of SPIFFE does.
+    /// Initializes a key manager without a keystore. A custom key manager, such as SPIFFE's, may
+    /// obtain its keys elsewhere.
     private static KeyManagerFactory withoutStore(TlsSettings settings, KeyManagerFactory factory) {
         try {
             factory.init(null, null);
@@ -142,12 +144,12 @@ public record Credentials(
         } catch (GeneralSecurityException e) {
             throw settings.refusal(
                     SslSettings.SSL_KEYMANAGER_ALGORITHM,
-                    "it failed without ssl.keystore.location: " + e.getMessage());
+                    "initialization without ssl.keystore.location failed: " + e.getMessage());
         }
     }
 
-    /// @param accepts whether anybody's certificate is looked at; otherwise the many that the JVM
-    ///   trusts need not be loaded
+    /// @param accepts whether peer certificates are validated; if not, the JVM's large default
+    ///   truststore is not loaded
     private static TrustManagerFactory trustManagers(
             TlsSettings settings, @Nullable KeyStore trusted, boolean accepts) {
         Setting<String> setting = SslSettings.SSL_TRUSTMANAGER_ALGORITHM;
@@ -155,7 +157,7 @@ public record Credentials(
         try {
             factory = TrustManagerFactory.getInstance(settings.get(setting));
         } catch (GeneralSecurityException _) {
-            throw settings.refusal(setting, "this JVM has no such algorithm; PKIX is usual");
+            throw settings.refusal(setting, "this JVM does not support the algorithm; the common value is PKIX");
         }
         try {
             factory.init(trusted == null && !accepts ? StoreReader.inMemory() : trusted);
@@ -188,8 +190,9 @@ public record Credentials(
         return shown;
     }
 
-    /// Brokers show each other what they show to clients, and trust each other by the same store.
-    /// Of several keys, they need only one.
+    /// Verifies that the truststore trusts this broker's own certificate, because brokers
+    /// authenticate each other with the same keystore and truststore. If there are several keys,
+    /// one trusted chain is enough.
     private void checkTrustsItself() {
         String rejection = null;
         for (List<X509Certificate> chain : chains) {
@@ -200,13 +203,10 @@ public record Credentials(
         }
         throw settings.refusal(
                 SslSettings.SSL_TRUSTSTORE_LOCATION,
-                "brokers reach each other there, and it does not trust this broker's own"
-                        + " certificate ("
-                        + rejection
-                        + "): add its issuer");
+                "this is the inter-broker listener, but its truststore does not trust the" + " broker's own certificate (" + rejection + "): add the issuer to the truststore");
     }
 
-    /// Why another broker would reject `chain`; null if it would not.
+    /// Returns the reason why another broker would reject `chain`, or null if it would accept it.
     private @Nullable String rejection(X509Certificate[] chain) {
         try {
             for (TrustManager manager : trusted.getTrustManagers()) {
@@ -228,8 +228,8 @@ public record Credentials(
         return keys == null || TlsSettings.isStandard(keys.getProvider());
     }
 
-    /// The trust manager if it is the JDK's own. Null for a custom one, which may stop trusting a
-    /// peer at any time.
+    /// Returns the trust manager if it is the JDK's own, or null for a custom one, which may stop
+    /// trusting a peer at any time.
     public @Nullable X509ExtendedTrustManager standardTrustManager() {
         return TlsSettings.isStandard(trusted.getProvider())
                         && trusted.getTrustManagers()[0] instanceof X509ExtendedTrustManager trust
@@ -242,15 +242,17 @@ public record Credentials(
         return Boolean.getBoolean("com.sun.net.ssl.checkRevocation");
     }
 
-    /// Checks that clients who know this node by `before` will know it by these credentials.
+    /// Verifies that clients that accept the certificates in `before` will also accept these.
+    /// Source: Kafka SslFactory.
     ///
-    /// @throws InvalidSettingException when they may not. Source: Kafka SslFactory.
+    /// @throws InvalidSettingException if the certificates differ in a way that the settings do not
+    ///   allow
     void checkSucceeds(Credentials before) {
         boolean sameSubjects = !settings.get(SslSettings.SSL_ALLOW_DN_CHANGES);
         boolean sameNames = !settings.get(SslSettings.SSL_ALLOW_SAN_CHANGES);
         if ((sameSubjects || sameNames) && shown.size() != before.shown.size()) {
             throw unlike(
-                    "it has " + shown.size() + " certificates, and had " + before.shown.size());
+                    "the number of certificates changed from " + before.shown.size() + " to " + shown.size());
         }
         for (int i = 0; i < Math.min(shown.size(), before.shown.size()); i++) {
             X509Certificate here = shown.get(i).certificate();
@@ -261,29 +263,23 @@ public record Credentials(
                     && !here.getSubjectX500Principal().equals(there.getSubjectX500Principal())
                     && !subject.equalsIgnoreCase(subjectBefore)) {
                 throw unlike(
-                        "its certificate is of "
-                                + subject
-                                + ", and was of "
-                                + subjectBefore
-                                + "; restart the node, or set ssl.allow.dn.changes=true before");
+                        "the certificate's subject changed from " + subjectBefore + " to " + subject + "; restart the node, or set ssl.allow.dn.changes=true first");
             }
             try {
                 Set<List<?>> missing = before.shown.get(i).names();
                 missing.removeAll(shown.get(i).names());
                 if (sameNames && !missing.isEmpty()) {
                     throw unlike(
-                            "its certificate lacks the alternative names "
-                                    + missing
-                                    + "; restart the node, or set ssl.allow.san.changes=true before");
+                            "the new certificate lacks the subject alternative names " + missing + "; restart the node, or set ssl.allow.san.changes=true" + " first");
                 }
             } catch (CertificateException e) {
-                throw unlike("its alternative names cannot be read: " + e.getMessage());
+                throw unlike("the subject alternative names could not be read: " + e.getMessage());
             }
         }
     }
 
-    /// Whether a server does its part of a handshake in a fraction of a millisecond: RSA takes long
-    /// to sign, and the certificates of clients take long to check.
+    /// Whether the server side of a handshake takes only a fraction of a millisecond. RSA
+    /// signatures and client certificate validation are much slower.
     public boolean isQuickToServe() {
         return settings.clientAuth() == TlsSettings.ClientAuth.NONE
                 && shown.stream()
@@ -291,7 +287,7 @@ public record Credentials(
                                 each.certificate().getPublicKey().getAlgorithm().equals("EC"));
     }
 
-    /// For people.
+    /// Describes the certificates for log messages.
     String summary() {
         return shown.stream()
                 .map(Shown::certificate)

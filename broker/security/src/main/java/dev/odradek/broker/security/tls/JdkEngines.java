@@ -38,7 +38,7 @@ public final class JdkEngines {
         }
     }
 
-    /// An engine for an accepted connection.
+    /// Returns an engine for an accepted connection.
     public SSLEngine server() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
@@ -50,7 +50,7 @@ public final class JdkEngines {
         return restrict(engine);
     }
 
-    /// An engine for a connection to another node.
+    /// Returns an engine for a connection to another node.
     public SSLEngine client(String host, int port) {
         SSLEngine engine = context.createSSLEngine(host, port);
         engine.setUseClientMode(true);

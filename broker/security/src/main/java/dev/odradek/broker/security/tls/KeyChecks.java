@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that a key store holds a private key with a matching certificate that is valid now.
+/// Checks that a keystore holds a private key with a matching, currently valid certificate.
 final class KeyChecks {
     private KeyChecks() {}
 
@@ -24,7 +24,7 @@ final class KeyChecks {
             throws GeneralSecurityException {
         boolean exportable = true;
         boolean anyUsable = false;
-        String fault = "it has no private key with a certificate";
+        String fault = "it contains no private key with a certificate";
         for (String alias : Collections.list(keys.store().aliases())) {
             Key key =
                     keys.store().isKeyEntry(alias)
@@ -49,21 +49,14 @@ final class KeyChecks {
         String subject = "the certificate of " + certificate.getSubjectX500Principal().getName();
         Instant now = Instant.ofEpochMilli(nowMs);
         if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            return subject
-                    + " expired at "
-                    + certificate.getNotAfter().toInstant()
-                    + ": put a new one there";
+            return subject + " expired at " + certificate.getNotAfter().toInstant() + ": replace it";
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            return subject
-                    + " is valid only from "
-                    + certificate.getNotBefore().toInstant()
-                    + ": check it and this machine's clock";
+            return subject + " is not valid before " + certificate.getNotBefore().toInstant() + ": check the certificate and this machine's clock";
         }
         return isPair(key, certificate.getPublicKey())
                 ? null
-                : subject
-                        + " belongs to another private key: put the two that belong together there";
+                : subject + " does not match the private key: provide a matching key and" + " certificate";
     }
 
     private static boolean isPair(PrivateKey key, PublicKey certified)
@@ -86,14 +79,15 @@ final class KeyChecks {
         signer.initSign(key);
         signer.update(text);
         byte[] signature = signer.sign();
-        // A second instance, because the first is now bound to the provider of the private key.
+        // Verification needs a second instance, because the first is now bound to the provider of
+        // the private key.
         Signature verifier = Signature.getInstance(algorithm);
         try {
             verifier.initVerify(certified);
             verifier.update(text);
             return verifier.verify(signature);
         } catch (InvalidKeyException | SignatureException _) {
-            return false; // A key of another type or size.
+            return false; // The public key has a different type or size.
         }
     }
 }

@@ -3,23 +3,23 @@ package dev.odradek.broker.security.tls;
 import dev.odradek.broker.config.BrokerConfig;
 import javax.net.ssl.SSLEngine;
 
-/// The engines of TLS for one listener, made by a class of the user's.
+/// The TLS engines of one listener, created by a custom `ssl.engine.factory.class`.
 public interface PluggedEngines {
-    /// For a connection that came in.
+    /// Returns an engine for an accepted connection.
     SSLEngine server(String peerHost, int peerPort);
 
-    /// For a connection to the listener of that name on another node.
+    /// Returns an engine for a connection to the same listener on another node.
     SSLEngine client(String peerHost, int peerPort);
 
-    /// Who those are that connect.
+    /// Returns the resolver for the principals of clients.
     ClientNames names();
 
-    /// Refuses settings that somebody wants to change at run time.
+    /// Validates a dynamic config update.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when the class cannot use
-    ///   them
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the custom class cannot
+    ///   use the new settings
     void check(BrokerConfig wanted);
 
-    /// Takes over settings that were changed at run time, for new connections.
+    /// Applies a dynamic config update to new connections.
     void settings(BrokerConfig changed);
 }

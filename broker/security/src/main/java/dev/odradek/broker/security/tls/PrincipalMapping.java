@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the short name of a client out of the subject of its certificate, by the first rule of
+/// Maps the subject of a client certificate to a short name, using the first rule of
 /// `ssl.principal.mapping.rules` that matches the whole subject:
 ///
 /// ```
@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// rule  = "DEFAULT" | "RULE:" pattern "/" replacement "/" ("L" | "U")?
 /// ```
 ///
-/// A slash within pattern or replacement has a backslash before it. `L` and `U` make the name lower
-/// or upper case. Source: KIP-371, Kafka SslPrincipalMapper.
+/// A slash in a pattern or replacement is escaped with a backslash. `L` and `U` convert the name to
+/// lower or upper case. Source: KIP-371, Kafka SslPrincipalMapper.
 final class PrincipalMapping {
     private static final String TEXT = "((?:\\\\.|[^\\\\/])*+)";
     private static final Pattern RULE =
             Pattern.compile(
                     "\\s*(?:(DEFAULT)|RULE:" + TEXT + "/" + TEXT + "/([LU]?)|)\\s*(?:,\\s*|$)");
 
-    /// A reference to a group, or anything else that a backslash shields from being one.
+    /// Matches a group reference, or any backslash escape, so that an escaped `$` is not taken for
+    /// a reference.
     private static final Pattern REFERENCE = Pattern.compile("\\\\.|\\$([1-9])");
 
     private final List<Rule> mapped = new ArrayList<>();
@@ -47,8 +48,8 @@ final class PrincipalMapping {
         }
     }
 
-    /// @param rules as in the setting
-    /// @throws IllegalArgumentException when one of them is none, with a line for people
+    /// @param rules the value of the setting
+    /// @throws IllegalArgumentException if a rule is invalid, with a one-line message for operators
     PrincipalMapping(String rules) {
         String text = rules.trim();
         Matcher matcher = RULE.matcher(text);
@@ -57,10 +58,7 @@ final class PrincipalMapping {
             matcher.region(at, text.length());
             if (!matcher.lookingAt()) {
                 throw new IllegalArgumentException(
-                        "no rule begins at \""
-                                + text.substring(at)
-                                + "\"; rules are DEFAULT or RULE:pattern/replacement/, with L or U"
-                                + " behind, and commas between them");
+                        "invalid rule at \"" + text.substring(at) + "\"; rules are separated by commas, and each is DEFAULT or" + " RULE:pattern/replacement/, optionally followed by L or U");
             }
             add(matcher);
             at = matcher.end();
@@ -76,7 +74,8 @@ final class PrincipalMapping {
         }
     }
 
-    /// The replacement with references to groups that the pattern does not have as plain text.
+    /// Escapes references to groups that the pattern does not have, so that they are treated as
+    /// literal text.
     private static String literal(String replacement, Pattern pattern) {
         int groups = pattern.matcher("").groupCount();
         return groups == 0
@@ -92,8 +91,8 @@ final class PrincipalMapping {
                         });
     }
 
-    /// The name of the client whose certificate has this subject, in the form of RFC 2253; null
-    /// when no rule makes one, or the one that matches names a group that it does not have.
+    /// Returns the name for a certificate subject in RFC 2253 form. Returns null if no rule
+    /// matches, or if the matching rule refers to a group that does not exist.
     @Nullable String name(String subject) {
         for (Rule rule : mapped) {
             try {

@@ -21,18 +21,19 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the key store and the trust store of a listener, from files or from the properties. What
-/// cannot be read is an [dev.odradek.broker.config.setting.InvalidSettingException] with a line
-/// that says what to do.
+/// Loads the keystore and the truststore of a listener, from files or from inline PEM settings.
+/// Failures are reported as an [dev.odradek.broker.config.setting.InvalidSettingException] whose
+/// message says how to fix them.
 ///
 /// Source: Kafka DefaultSslEngineFactory.
 final class StoreReader {
     private static final String PEM = "PEM";
 
-    /// Types whose content is in the file. Others, such as PKCS11, need a location only formally.
+    /// Store types whose content is in the file. For other types, such as PKCS11, the location is
+    /// only a formality.
     private static final Set<String> FILE_TYPES = Set.of(PEM, "JKS", "JCEKS", "PKCS12");
 
-    /// Of stores that only this process sees.
+    /// The type of in-memory stores.
     private static final String IN_MEMORY = "JKS";
 
     private final TlsSettings settings;
@@ -57,8 +58,8 @@ final class StoreReader {
 
     /// Private keys with their certificates.
     ///
-    /// @param password of the keys
-    /// @param source the setting that says where they are
+    /// @param password the password of the keys
+    /// @param source the setting from which the keys were loaded
     record Keys(KeyStore store, char[] password, Setting<?> source) {}
 
     StoreReader(TlsSettings settings, Disk disk) {
@@ -66,7 +67,7 @@ final class StoreReader {
         this.disk = disk;
     }
 
-    /// Null where no key store is set.
+    /// Loads the keystore. Returns null if none is configured.
     @Nullable Keys keys() {
         Password key = settings.get(SslSettings.SSL_KEYSTORE_KEY);
         Password chain = settings.get(SslSettings.SSL_KEYSTORE_CERTIFICATE_CHAIN);
@@ -82,7 +83,7 @@ final class StoreReader {
             }
             Password password = settings.get(KEYS.password());
             if (password == null) {
-                throw settings.refusal(KEYS.location(), "set " + KEYS.password() + ", too");
+                throw settings.refusal(KEYS.location(), KEYS.password() + " must also be set");
             }
             return new Keys(
                     open(KEYS, location),
@@ -92,18 +93,18 @@ final class StoreReader {
         inPropertiesOnly(SslSettings.SSL_KEYSTORE_KEY, KEYS);
         if (key == null) {
             throw settings.refusal(
-                    SslSettings.SSL_KEYSTORE_CERTIFICATE_CHAIN, "set ssl.keystore.key, too");
+                    SslSettings.SSL_KEYSTORE_CERTIFICATE_CHAIN, "ssl.keystore.key must also be set");
         }
         if (chain == null) {
             throw settings.refusal(
-                    SslSettings.SSL_KEYSTORE_KEY, "set ssl.keystore.certificate.chain, too");
+                    SslSettings.SSL_KEYSTORE_KEY, "ssl.keystore.certificate.chain must also be set");
         }
         return pemKeys(SslSettings.SSL_KEYSTORE_KEY, key.secret(), chain.secret(), keyPassword);
     }
 
-    /// The certificates that are trusted; null where no trust store is set.
+    /// Loads the truststore. Returns null if none is configured.
     ///
-    /// @param isNeeded whether no connection can succeed with an empty store
+    /// @param isNeeded whether an empty store would make every connection fail
     @Nullable KeyStore trusted(boolean isNeeded) {
         Password certificates = settings.get(SslSettings.SSL_TRUSTSTORE_CERTIFICATES);
         if (certificates != null) {
@@ -126,10 +127,10 @@ final class StoreReader {
                         TRUSTED.location(),
                         settings.get(TRUSTED.password()) == null
                                 ? "no certificate can be read without ssl.truststore.password"
-                                : "it has no certificate");
+                                : "it contains no certificate");
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // only of a store that was not loaded
+            throw new IllegalStateException(e); // This is only thrown for a store that has not been loaded.
         }
         return store;
     }
@@ -142,28 +143,28 @@ final class StoreReader {
         String location = settings.get(names.location());
         boolean hasPassword = settings.get(names.password()) != null;
         if (location == null && hasPassword) {
-            throw settings.refusal(names.password(), "set " + names.location() + ", too");
+            throw settings.refusal(names.password(), names.location() + " must also be set");
         }
         if (location != null && hasPassword && isPem(names)) {
             throw settings.refusal(
                     names.password(),
-                    "files of type PEM have none: remove it; that of the key is ssl.key.password");
+                    "PEM files have no store password: remove it, and use ssl.key.password for" + " an encrypted key");
         }
         return location;
     }
 
     private void inPropertiesOnly(Setting<?> content, Names names) {
         if (!isPem(names)) {
-            throw settings.refusal(content, "it is PEM: set " + names.type() + "=PEM");
+            throw settings.refusal(content, "it requires " + names.type() + "=PEM");
         }
         if (settings.get(names.location()) != null) {
             throw settings.refusal(
-                    names.location(), "remove it, or " + content + ": both say the same thing");
+                    names.location(), "it conflicts with " + content + ": remove one of them");
         }
         if (settings.get(names.password()) != null) {
             throw settings.refusal(
                     names.password(),
-                    "PEM has none: remove it; that of the key is ssl.key.password");
+                    "PEM stores have no store password: remove it, and use ssl.key.password for" + " an encrypted key");
         }
     }
 
@@ -193,7 +194,7 @@ final class StoreReader {
         }
     }
 
-    /// A store without entries.
+    /// Returns an empty in-memory store.
     static KeyStore inMemory() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(IN_MEMORY);
         store.load(null, null);
@@ -222,7 +223,7 @@ final class StoreReader {
         } catch (GeneralSecurityException _) {
             throw settings.refusal(
                     names.type(),
-                    "this JVM has no such type; use JKS, PKCS12 or PEM, or add its provider to java.security");
+                    "this JVM does not support the store type; use JKS, PKCS12 or PEM, or add" + " its provider to java.security");
         }
         try {
             store.load(
@@ -233,13 +234,10 @@ final class StoreReader {
             throw settings.refusal(
                     names.location(),
                     e.getCause() instanceof UnrecoverableKeyException
-                            ? names.password() + " is wrong"
-                            : "it is damaged, or not of type "
-                                    + settings.get(names.type())
-                                    + ": check "
-                                    + names.type());
+                            ? names.password() + " is incorrect"
+                            : "the file is corrupt or not of type " + settings.get(names.type()) + ": check " + names.type());
         } catch (GeneralSecurityException e) {
-            throw settings.refusal(names.location(), "it cannot be read: " + e.getMessage());
+            throw settings.refusal(names.location(), "the store could not be loaded: " + e.getMessage());
         }
     }
 }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates of one listener as its settings and files are now. Where new ones cannot be
-/// used, the log says why, and the listener goes on with those that it has.
+/// The certificates of one listener, kept up to date with its settings and files. If new
+/// certificates cannot be used, the reason is logged and the listener keeps the current ones.
 ///
-/// Thread-safe: behind this object's monitor, which is held while files are read.
+/// Thread-safe: guarded by this object's monitor, which is held while files are read.
 public final class TlsListener {
     private static final Logger log = LoggerFactory.getLogger(TlsListener.class);
 
@@ -25,13 +25,13 @@ public final class TlsListener {
     private TlsSettings settings;
     private Credentials used;
 
-    /// [TlsSettings#sources] at the last look, and when stores were read last.
+    /// The value of [TlsSettings#sources] at the last poll, and when the stores were last loaded.
     private List<@Nullable Object> lookedAt;
 
     private List<@Nullable Object> read;
 
-    /// @throws InvalidSettingException when nobody could connect with these settings, with one line
-    ///   that says what to do
+    /// @throws InvalidSettingException if no connection could be established with these settings,
+    ///   with a one-line message that says how to fix them
     public TlsListener(TlsSettings settings, Credentials.Use use, Disk disk, Clock clock) {
         this.use = use;
         this.disk = disk;
@@ -43,26 +43,26 @@ public final class TlsListener {
         this.used = Credentials.read(settings, use, disk, clock.wallMs());
     }
 
-    /// What the node does with it.
+    /// Returns how the node uses this listener.
     public Credentials.Use use() {
         return use;
     }
 
-    /// Who those are that connect to it.
+    /// Returns the resolver for the principals of clients.
     public ClientNames names() {
         return names;
     }
 
-    /// Gives `user` the credentials that hold now, and later those that replace them.
+    /// Passes the current credentials to `subscriber`, and later each replacement.
     ///
-    /// @param user throws an [InvalidSettingException] when it cannot use them
+    /// @param user throws an [InvalidSettingException] if it cannot use the credentials
     public synchronized void follow(Consumer<Credentials> user) {
         user.accept(used);
         this.user = user;
     }
 
-    /// Takes over files that have changed and are at rest: a key and its certificate are rarely
-    /// replaced at the same moment.
+    /// Reloads the stores if their files have changed and have been stable since the previous poll.
+    /// A key and its certificate are rarely replaced at the same instant.
     public synchronized void lookAtFiles() {
         List<@Nullable Object> now = settings.sources(disk);
         boolean atRest = now.equals(lookedAt);
@@ -72,15 +72,15 @@ public final class TlsListener {
         }
     }
 
-    /// Takes over settings that were changed at run time.
+    /// Applies a dynamic config update.
     public synchronized void settings(BrokerConfig changed) {
         settings = new TlsSettings(changed, settings.listener());
         renew(settings.sources(disk));
     }
 
-    /// Checks settings that somebody wants to change at run time.
+    /// Validates a dynamic config update.
     ///
-    /// @throws InvalidSettingException when this listener would not take them over
+    /// @throws InvalidSettingException if this listener would not apply it
     public synchronized void check(BrokerConfig wanted) {
         var next = new TlsSettings(wanted, settings.listener());
         if (!next.sources(disk).equals(read)) {
@@ -97,12 +97,10 @@ public final class TlsListener {
             Credentials next = successor(settings);
             user.accept(next);
             used = next;
-            log.info("Listener {} has new certificates: {}", settings.listener(), next.summary());
+            log.info("Reloaded the certificates of listener {}: {}", settings.listener(), next.summary());
         } catch (InvalidSettingException e) {
             log.warn(
-                    "Listener {} goes on with the certificates it has: {}",
-                    settings.listener(),
-                    settings.config().redact(e.line()));
+                    "Failed to reload the certificates of listener {}, keeping the current" + " ones: {}", settings.listener(), settings.config().redact(e.line()));
         }
     }
 

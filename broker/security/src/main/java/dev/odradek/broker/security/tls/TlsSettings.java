@@ -20,13 +20,13 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// What the `ssl.*` settings say for one listener, those that it has for itself first. They hold
-/// for connections that come in through it, and for those that this node opens to the listener of
-/// that name on others.
+/// The `ssl.*` settings of one listener, with listener-prefixed values taking precedence. They
+/// apply to connections accepted on the listener, and to connections that this node opens to the
+/// same listener on other nodes.
 ///
 /// Source: Kafka DefaultSslEngineFactory, ChannelBuilders.
 ///
-/// @param listener its name
+/// @param listener the listener name
 public record TlsSettings(BrokerConfig config, String listener) {
     private static final String DEFAULT_ENGINES =
             "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
@@ -54,7 +54,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
                     SslSettings.SSL_SECURE_RANDOM_IMPLEMENTATION,
                     SslSettings.SSL_ENGINE_FACTORY_CLASS);
 
-    /// Whether a client shows a certificate.
+    /// Whether clients must present a certificate (`ssl.client.auth`).
     public enum ClientAuth {
         NONE,
         REQUESTED,
@@ -65,8 +65,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return config.getForListener(listener, setting);
     }
 
-    /// The inputs of [Credentials]: settings, and the stamps of the stores' files. Equal as long as
-    /// there is nothing new to read.
+    /// Returns the inputs of [Credentials]: the settings, and the stamps of the store files. The
+    /// list stays equal as long as there is nothing to reload.
     List<@Nullable Object> sources(Disk disk) {
         List<@Nullable Object> sources = new ArrayList<>();
         RECONFIGURABLE.forEach(setting -> sources.add(get(setting)));
@@ -80,11 +80,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
         try {
             return location == null ? null : disk.stamp(Path.of(location));
         } catch (IOException | InvalidPathException _) {
-            return null; // whoever reads it says so
+            return null; // The error is reported when the file is read.
         }
     }
 
-    /// Who clients are: what their certificates say, unless they log in by SASL.
+    /// Returns the resolver for client principals, which uses their certificates unless SASL or a
+    /// custom principal builder determines them.
     public ClientNames clientNames() {
         if (hasLogins() || config.hasOwnPrincipals(listener)) {
             return ClientNames.NONE;
@@ -101,7 +102,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return config.listeners().protocol(listener) == SecurityProtocol.SASL_SSL;
     }
 
-    /// What is asked of clients. Where they log in by SASL, only the listener's own setting counts.
+    /// Returns the client authentication mode. On a SASL_SSL listener, only the listener-prefixed
+    /// setting applies.
     public ClientAuth clientAuth() {
         Setting<String> setting = SslSettings.SSL_CLIENT_AUTH;
         boolean counts = !hasLogins() || config.isSetForListener(listener, setting);
@@ -112,13 +114,14 @@ public record TlsSettings(BrokerConfig config, String listener) {
         };
     }
 
-    /// How the host of another node is checked against its certificate; null for not at all.
+    /// Returns the algorithm that verifies the host name of another node against its certificate,
+    /// or null if verification is disabled.
     public @Nullable String endpointIdentification() {
         String algorithm = get(SslSettings.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM);
         return algorithm.isBlank() ? null : algorithm;
     }
 
-    /// TLS versions to offer, by their JDK names; at least one.
+    /// Returns the enabled TLS versions by their JDK names. Never empty.
     public List<String> protocols() {
         List<String> enabled = get(SslSettings.SSL_ENABLED_PROTOCOLS);
         return enabled.isEmpty()
@@ -126,12 +129,13 @@ public record TlsSettings(BrokerConfig config, String listener) {
                 : enabled;
     }
 
-    /// Cipher suites to offer, by their JDK names; empty for those of the engine.
+    /// Returns the enabled cipher suites by their JDK names, or an empty list for the engine's
+    /// defaults.
     public List<String> cipherSuites() {
         return get(SslSettings.SSL_CIPHER_SUITES);
     }
 
-    /// The security provider that is asked for; null where any will do.
+    /// Returns the configured security provider, or null for the default.
     public @Nullable Provider provider() {
         String name = get(SslSettings.SSL_PROVIDER);
         if (name == null) {
@@ -139,12 +143,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
         }
         Provider provider = Security.getProvider(name);
         if (provider == null) {
-            throw refusal(SslSettings.SSL_PROVIDER, "this JVM has no such provider");
+            throw refusal(SslSettings.SSL_PROVIDER, "this JVM has no such security provider");
         }
         return provider;
     }
 
-    /// The source of random numbers that is asked for; null where any will do.
+    /// Returns the configured `SecureRandom` implementation, or null for the default.
     public @Nullable SecureRandom random() {
         String name = get(SslSettings.SSL_SECURE_RANDOM_IMPLEMENTATION);
         try {
@@ -152,12 +156,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
         } catch (GeneralSecurityException _) {
             throw refusal(
                     SslSettings.SSL_SECURE_RANDOM_IMPLEMENTATION,
-                    "this JVM has no such source of random numbers");
+                    "this JVM has no such SecureRandom algorithm");
         }
     }
 
-    /// @throws InvalidSettingException when a setting is there that nothing acts on, or none that
-    ///   this JVM knows
+    /// @throws InvalidSettingException if a custom engine factory is set, which would have no
+    ///   effect here, or if the JVM does not support the protocol or provider
     void check() {
         if (hasOwnEngines()) {
             throw refusal(
@@ -168,13 +172,13 @@ public record TlsSettings(BrokerConfig config, String listener) {
         context();
     }
 
-    /// Whether a class of the user's makes the engines, and reads the certificates.
+    /// Whether a custom class creates the engines and loads the certificates.
     public boolean hasOwnEngines() {
         String factory = get(SslSettings.SSL_ENGINE_FACTORY_CLASS);
         return factory != null && !factory.equals(DEFAULT_ENGINES);
     }
 
-    /// Whether TLS and its random numbers are left to the JDK's own providers.
+    /// Whether TLS and its random numbers use the JDK's own providers.
     public boolean usesStandardProviders() {
         return config.get(SecuritySettings.SECURITY_PROVIDERS) == null
                 && provider() == null
@@ -182,12 +186,12 @@ public record TlsSettings(BrokerConfig config, String listener) {
                 && isStandard(context().getProvider());
     }
 
-    /// Whether `provider` is the JDK's own provider of TLS.
+    /// Whether `provider` is the JDK's own TLS provider.
     static boolean isStandard(Provider provider) {
         return provider.getName().equals("SunJSSE");
     }
 
-    /// A new context, not yet initialized.
+    /// Returns a new, uninitialized context.
     SSLContext context() {
         String protocol = get(SslSettings.SSL_PROTOCOL);
         Provider provider = provider();
@@ -197,13 +201,13 @@ public record TlsSettings(BrokerConfig config, String listener) {
                     : SSLContext.getInstance(protocol, provider);
         } catch (GeneralSecurityException _) {
             throw refusal(
-                    SslSettings.SSL_PROTOCOL, "this JVM has no such protocol; TLSv1.3 is usual");
+                    SslSettings.SSL_PROTOCOL, "this JVM does not support the protocol; the common value is" + " TLSv1.3");
         }
     }
 
-    /// The line for people about a setting of this listener that cannot be used.
+    /// Returns the exception for a setting of this listener that cannot be used.
     ///
-    /// @param why and what to do
+    /// @param why the reason, including how to fix it
     public InvalidSettingException refusal(Setting<?> setting, String why) {
         Object value = setting.isSensitive() ? null : get(setting);
         return new InvalidSettingException(

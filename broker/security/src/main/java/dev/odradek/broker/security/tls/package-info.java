@@ -1,8 +1,9 @@
-/// What TLS needs to know: the certificates of a node and those it trusts, as the `ssl.*` settings
-/// say, and the names of clients that show one. The engine of a connection is selected in
+/// TLS configuration: a node's certificates and trust store from the `ssl.*` settings, and the
+/// principals of clients that present a certificate. The TLS engine of a connection is selected in
 /// [dev.odradek.broker.net].
 ///
-/// Threads: what changes with its files is behind a monitor; all else is immutable.
+/// Threads: state that is reloaded from files is guarded by a monitor; everything else is
+/// immutable.
 @NullMarked
 package dev.odradek.broker.security.tls;
 

@@ -10,11 +10,11 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import org.jspecify.annotations.Nullable;
 
-/// GSSAPI, as the one who logs in: a KDC gives a ticket for the other node. Source: RFC 4752; Kafka
-/// 4.3.1 SaslClientAuthenticator.
+/// The client side of GSSAPI, which obtains a service ticket for the other node from a KDC. Source:
+/// RFC 4752; Kafka 4.3.1 SaslClientAuthenticator.
 ///
-/// @param service first part of the other node's principal; its host is the second
-/// @param isNative whether the native library finds the ticket, see [NativeGss]
+/// @param service the first component of the other node's principal; its host is the second
+/// @param isNative whether the native library supplies the ticket; see [NativeGss]
 record GssapiClient(KerberosLogin login, String service, boolean isNative)
         implements ClientMechanism {
     @Override
@@ -35,12 +35,7 @@ record GssapiClient(KerberosLogin login, String service, boolean isNative)
                     return new Step.Send(token == null ? new byte[0] : token);
                 } catch (CompletionException e) {
                     return new Step.GiveUp(
-                            "this node cannot use its Kerberos ticket for "
-                                    + service
-                                    + "/"
-                                    + host
-                                    + ": "
-                                    + KerberosFault.ofLogin(e));
+                            "this node failed to use its Kerberos ticket for " + service + "/" + host + ": " + KerberosFault.ofLogin(e));
                 }
             }
         };

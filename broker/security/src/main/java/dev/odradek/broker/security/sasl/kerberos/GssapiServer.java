@@ -16,11 +16,13 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// GSSAPI: the client shows a ticket that a KDC gave it for this node. Source: RFC 4752; Kafka
-/// 4.3.1 SaslServerAuthenticator. Clients have their whole names here: `alice@REALM`.
+/// The server side of GSSAPI: the client presents a service ticket for this node. Principals
+/// returned here are full names, such as `alice@REALM`. Source: RFC 4752; Kafka 4.3.1
+/// SaslServerAuthenticator.
 ///
-/// @param principal whose tickets are taken: `service/host@REALM` or `service@REALM`
-/// @param subjects supplies the Subject with the keys; null where the native library finds them
+/// @param principal the service principal whose tickets are accepted: `service/host@REALM` or
+///   `service@REALM`
+/// @param subjects supplies the Subject with the keys, or null if the native library supplies them
 record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
         implements ServerMechanism {
     @Override
@@ -28,16 +30,18 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
         return new Exchange();
     }
 
-    /// The key tab is read each time, since it may have changed.
+    /// The keytab is read for each authentication, because it may have changed.
     @Override
     public boolean blocks() {
         return true;
     }
 
+    /// The messages of one exchange:
+    ///
     /// ```
-    /// client: ticket                      server: proof that it can read it
-    /// client: nothing                     server: security layers it offers: none
-    /// client: none, and as whom it acts   server: nothing
+    /// client: ticket                        server: proof that it decrypted the ticket
+    /// client: empty                         server: offered security layers (none)
+    /// client: no layer, authorization ID    server: empty
     /// ```
     private final class Exchange implements ServerExchange {
         private @Nullable SaslServer server;
@@ -57,9 +61,10 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
             } catch (SaslException | CompletionException e) {
                 return new Refused(null, LogText.line(KerberosFault.ofTicket(e)));
             } catch (RuntimeException e) {
-                // The JDK reads what anybody may send, and does not foresee all of it.
+                // The JDK parses untrusted input here, and throws unchecked exceptions for some of
+                // it.
                 return new Refused(
-                        null, "the token is none of GSSAPI: " + LogText.line(e.toString()));
+                        null, "invalid GSSAPI token: " + LogText.line(e.toString()));
             }
         }
 
@@ -74,13 +79,13 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
                 try {
                     server.dispose();
                 } catch (SaslException _) {
-                    // The connection has ended, and nobody needs the context any more.
+                    // The connection is closed and the context is no longer needed.
                 }
             }
         }
     }
 
-    /// The service of `principal`, followed by its host if it has one.
+    /// Returns the service name of `principal`, followed by its host if it has one.
     static String[] serviceAndHost(String principal) {
         return principal.replaceFirst("@.*", "").split("/", 2);
     }
@@ -98,7 +103,7 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
                                 GssapiServer::answer));
     }
 
-    /// A client is who its ticket says, whomever it asks to be taken for.
+    /// The client's identity is taken from its ticket. A requested authorization ID is ignored.
     private static void answer(Callback[] callbacks) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             if (!(callback instanceof AuthorizeCallback authorize)) {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// GSSAPI by the settings. Listeners with the same login module and settings share one login at the
-/// KDC. What the JDK has for Kerberos is loaded by the first of them.
+/// Builds GSSAPI servers and clients from the settings. Listeners with the same login module and
+/// settings share one Kerberos login. The JDK's Kerberos classes are loaded on first use.
 public final class GssapiSetup implements AutoCloseable {
     public static final String MECHANISM = "GSSAPI";
 
@@ -41,9 +41,10 @@ public final class GssapiSetup implements AutoCloseable {
         this.queue = tasks.queue("kerberos-ticket", 1);
     }
 
-    /// How clients log in. They have their whole names, see [ShortNames].
+    /// Returns the server mechanism of a listener. It produces full principal names; see
+    /// [ShortNames].
     ///
-    /// @throws InvalidSettingException when nobody could
+    /// @throws InvalidSettingException if no client could authenticate with this configuration
     public ServerMechanism server(String listener, List<JaasEntry> entries) {
         serviceName(listener, entries);
         KerberosConfig.check(disk);
@@ -54,10 +55,7 @@ public final class GssapiSetup implements AutoCloseable {
         }
         if (principal == null || !login.hasKey()) {
             throw new InvalidSettingException(
-                    where(listener)
-                            + " has no key that opens its clients' tickets: give the login module"
-                            + " useKeyTab=true, storeKey=true, a principal, and a keyTab with its"
-                            + " key");
+                    where(listener) + " has no key to decrypt client tickets: configure the login" + " module with useKeyTab=true, storeKey=true, a principal, and a" + " keyTab that contains its key");
         }
         return new GssapiServer(login::subject, principal);
     }
@@ -70,20 +68,14 @@ public final class GssapiSetup implements AutoCloseable {
         String failure = NativeGss.acceptorFailure(null, principal);
         if (failure != null) {
             throw new InvalidSettingException(
-                    where(listener)
-                            + " has no key of "
-                            + principal
-                            + " in the native GSS library, which ignores the option keyTab: set"
-                            + " the environment variable KRB5_KTNAME to the keytab ("
-                            + failure
-                            + ")");
+                    where(listener) + " found no key for " + principal + " in the native GSS library, which ignores the keyTab option: set" + " the environment variable KRB5_KTNAME to the keytab (" + failure + ")");
         }
         return new GssapiServer(() -> null, principal);
     }
 
-    /// How the clients of a listener get short names.
+    /// Returns the rules that map the principals of a listener's clients to short names.
     ///
-    /// @throws InvalidSettingException when one of the rules is none
+    /// @throws InvalidSettingException if a rule is invalid
     public KerberosRules rules(String listener) {
         KerberosConfig.check(disk);
         List<String> texts =
@@ -100,9 +92,9 @@ public final class GssapiSetup implements AutoCloseable {
         }
     }
 
-    /// How this node logs in at others.
+    /// Returns the mechanism with which this node authenticates to other nodes.
     ///
-    /// @throws InvalidSettingException when it could not
+    /// @throws InvalidSettingException if it could not authenticate with this configuration
     public ClientMechanism client(String listener, List<JaasEntry> entries) {
         String service = serviceName(listener, entries);
         KerberosConfig.check(disk);
@@ -110,9 +102,7 @@ public final class GssapiSetup implements AutoCloseable {
         boolean isNative = NativeGss.isEnabled() && !NativeGss.canInitiate(login.subject());
         if (!isNative && !login.hasTicket()) {
             throw new InvalidSettingException(
-                    where(listener)
-                            + " gives this node no ticket for its logins at other nodes: remove"
-                            + " isInitiator=false from the login module");
+                    where(listener) + " has no ticket to authenticate to other nodes: remove" + " isInitiator=false from the login module");
         }
         return new GssapiClient(login, service, isNative);
     }
@@ -129,9 +119,7 @@ public final class GssapiSetup implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() ->
                                 new InvalidSettingException(
-                                        where(listener)
-                                                + " needs the login module"
-                                                + " com.sun.security.auth.module.Krb5LoginModule"));
+                                        where(listener) + " requires the login module" + " com.sun.security.auth.module.Krb5LoginModule"));
         var renewal =
                 new KerberosRenewal(
                         config.getForListener(
@@ -157,38 +145,24 @@ public final class GssapiSetup implements AutoCloseable {
         } catch (IOException e) {
             String principal = entry.options().get("principal");
             throw new InvalidSettingException(
-                    where(listener)
-                            + " cannot log in to Kerberos"
-                            + (principal == null ? "" : " as " + principal)
-                            + ": "
-                            + e.getMessage());
+                    where(listener) + " failed to log in to Kerberos" + (principal == null ? "" : " as " + principal) + ": " + e.getMessage());
         }
     }
 
-    /// @throws InvalidSettingException when there is none, or there are two
+    /// @throws InvalidSettingException if the service name is missing, or the JAAS option and the
+    ///   setting conflict
     private String serviceName(String listener, List<JaasEntry> entries) {
         String option = JaasEntry.option(entries, SERVICE_OPTION);
         String setting = config.getForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME);
         if (option == null && setting == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + SaslSettings.SASL_KERBEROS_SERVICE_NAME
-                            + " for "
-                            + where(listener)
-                            + ": set it to the first part of the brokers' Kerberos principals, as in"
-                            + " kafka/host@REALM");
+                    "Missing configuration " + SaslSettings.SASL_KERBEROS_SERVICE_NAME + " for " + where(listener) + ": set it to the first component of the brokers' Kerberos" + " principals, such as kafka in kafka/host@REALM");
         }
         if (option != null && setting != null && !option.equals(setting)) {
             throw InvalidSettingException.of(
                     config.nameForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME),
                     setting,
-                    "the JAAS configuration of listener "
-                            + listener
-                            + " has "
-                            + SERVICE_OPTION
-                            + "="
-                            + option
-                            + "; remove one of them");
+                    "conflicts with " + SERVICE_OPTION + "=" + option + " in the JAAS configuration of listener " + listener + "; remove one of them");
         }
         return option == null ? String.valueOf(setting) : option;
     }

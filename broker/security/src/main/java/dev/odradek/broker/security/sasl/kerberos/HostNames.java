@@ -3,16 +3,16 @@ package dev.odradek.broker.security.sasl.kerberos;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// The names under which Kerberos and other mechanisms know hosts.
+/// Resolves the host names that Kerberos and other mechanisms use.
 public final class HostNames {
     private HostNames() {}
 
-    /// The name of a host that is perhaps given by its address. This may ask DNS.
+    /// Returns the name of a host that may be given as an IP address. May block on a DNS lookup.
     public static String of(String host) {
         try {
             return InetAddress.getByName(host).getHostName();
         } catch (UnknownHostException _) {
-            // Yet there is a connection to it; the KDC may know the name.
+            // A connection to the host exists nevertheless, and the KDC may know this name.
             return host;
         }
     }

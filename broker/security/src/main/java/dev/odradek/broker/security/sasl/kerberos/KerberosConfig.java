@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import javax.security.auth.kerberos.KerberosPrincipal;
 
-/// The file krb5.conf, which says where the KDCs are. The JDK looks for it, and takes one that it
-/// cannot read for an empty one; then it would ask DNS for a realm.
+/// Checks krb5.conf, which lists the KDCs. The JDK treats an unreadable file as empty, and would
+/// then query DNS for the realm.
 final class KerberosConfig {
     private static final String PROPERTY = "java.security.krb5.conf";
     private static final String OF_JDK = "conf/security/krb5.conf";
@@ -15,14 +15,14 @@ final class KerberosConfig {
 
     private KerberosConfig() {}
 
-    /// What people find it by.
+    /// Returns the path of the file, for use in messages.
     static String file() {
         String own = System.getProperty(PROPERTY);
         return own == null ? OF_SYSTEM : own;
     }
 
-    /// @throws InvalidSettingException when the process may not read it, or the system property
-    ///   `java.security.krb5.conf` names none
+    /// @throws InvalidSettingException if the file is not readable, or the system property
+    ///   `java.security.krb5.conf` names a file that does not exist
     static void check(Disk disk) {
         String own = System.getProperty(PROPERTY);
         Path file = Path.of(file());
@@ -33,30 +33,22 @@ final class KerberosConfig {
         }
         if (!disk.exists(file)) {
             throw new InvalidSettingException(
-                    "There is no file "
-                            + file
-                            + ": correct the system property "
-                            + PROPERTY
-                            + " (in KAFKA_OPTS), which must name the configuration of Kerberos");
+                    "The Kerberos configuration file " + file + " does not exist: correct the system property " + PROPERTY + " (in KAFKA_OPTS)");
         }
         try {
             disk.read(file);
         } catch (IOException e) {
             throw new InvalidSettingException(
-                    "The configuration of Kerberos cannot be read from "
-                            + file
-                            + ": let the user who starts this node read it ("
-                            + e.getClass().getSimpleName()
-                            + ")");
+                    "Failed to read the Kerberos configuration file " + file + ": make it readable by the user that runs this node (" + e.getClass().getSimpleName() + ")");
         }
     }
 
-    /// The realm of principals that name none; empty where there is none.
+    /// Returns the default realm, or an empty string if none is configured.
     static String defaultRealm() {
         try {
             return new KerberosPrincipal("any", KerberosPrincipal.KRB_NT_PRINCIPAL).getRealm();
         } catch (IllegalArgumentException _) {
-            // Kafka starts without one, too: only the rule DEFAULT needs it.
+            // Kafka also starts without a default realm. Only the DEFAULT rule needs one.
             return "";
         }
     }

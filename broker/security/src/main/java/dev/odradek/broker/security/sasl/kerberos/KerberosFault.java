@@ -6,19 +6,18 @@ import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Why Kerberos says no, and what to do about it. The JDK's own exceptions are not exported, so
-/// they are known by package and text. Codes: RFC 4120 section 7.5.9.
+/// Describes Kerberos failures and how to fix them. The JDK does not export its Kerberos
+/// exceptions, so they are recognized by package and message. Error codes: RFC 4120 section 7.5.9.
 final class KerberosFault {
     private static final String JDKS = "sun.security.krb5.";
     private static final Pattern CODE = Pattern.compile("\\((\\d+)\\)");
     private static final String WRONG_KEY = "Checksum failed";
 
     private static final String NEW_KEY_TAB =
-            ": the KDC has another key for this principal; write the key tab anew with ktadd";
+            ": the KDC has a different key for this principal; regenerate the keytab with ktadd";
 
     private static final String OTHER_KEY =
-            ": the ticket is for another key than the key tab has; write the key tab anew with"
-                    + " ktadd, and get new tickets";
+            ": the ticket was issued for a key that is not in the keytab; regenerate the keytab" + " with ktadd, and obtain new tickets";
 
     private static final int CLIENT_UNKNOWN = 6;
     private static final int SERVER_UNKNOWN = 7;
@@ -29,26 +28,23 @@ final class KerberosFault {
 
     private KerberosFault() {}
 
-    /// Of this node's own login, or of its ticket for another node.
+    /// Describes a failure of this node's own login, or of its service ticket for another node.
     static String ofLogin(Throwable failure) {
         Throwable origin = origin(failure);
         if (isOfNetwork(origin)) {
-            return "no KDC answers ("
-                    + origin.getClass().getSimpleName()
-                    + "): start it, or correct its address in "
-                    + KerberosConfig.file();
+            return "no KDC is reachable (" + origin.getClass().getSimpleName() + "): start it, or correct its address in " + KerberosConfig.file();
         }
         String text = String.valueOf(origin.getMessage()).trim();
         String advice =
                 switch (code(origin)) {
                     case CLIENT_UNKNOWN ->
-                            ": correct the option principal, or add the principal with kadmin";
+                            ": correct the principal option, or add the principal with kadmin";
                     case SERVER_UNKNOWN ->
                             ": add that principal with kadmin, or correct"
                                     + " sasl.kerberos.service.name and the host name that the"
                                     + " other node advertises";
                     case PREAUTHENTICATION_FAILED -> NEW_KEY_TAB;
-                    case CLOCKS_DIFFER -> ": set the clocks of this machine and of the KDC";
+                    case CLOCKS_DIFFER -> ": synchronize the clocks of this machine and the KDC";
                     default ->
                             text.equals(WRONG_KEY)
                                     ? NEW_KEY_TAB
@@ -59,19 +55,19 @@ final class KerberosFault {
         return text + advice;
     }
 
-    /// Of a client's ticket.
+    /// Describes a failure to accept a client's ticket.
     static String ofTicket(Throwable failure) {
         Throwable origin = origin(failure);
         String text = String.valueOf(origin.getMessage()).trim();
         return switch (code(origin)) {
             case TICKET_EXPIRED -> text + ": the client needs a new ticket";
-            case CLOCKS_DIFFER -> text + ": set the clocks of the client and of this machine";
+            case CLOCKS_DIFFER -> text + ": synchronize the clocks of the client and this machine";
             case NO_KEY -> text + OTHER_KEY;
             default -> text.equals(WRONG_KEY) ? text + OTHER_KEY : text;
         };
     }
 
-    /// The outermost cause that comes from Kerberos or from the network, or else the last one.
+    /// Returns the outermost cause that is a Kerberos or network exception, or else the root cause.
     private static Throwable origin(Throwable failure) {
         Throwable last = failure;
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -89,7 +85,7 @@ final class KerberosFault {
                 || failure instanceof UnknownHostException;
     }
 
-    /// @return -1 when there is none
+    /// @return the Kerberos error code, or -1 if the exception has no code
     private static int code(Throwable origin) {
         Matcher matcher = CODE.matcher(String.valueOf(origin.getMessage()));
         return origin.getClass().getName().startsWith(JDKS) && matcher.find()

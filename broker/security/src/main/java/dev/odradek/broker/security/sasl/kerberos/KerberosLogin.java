@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who this node is in Kerberos: keys that open its clients' tickets, and a ticket for its own
-/// logins, which is renewed in time. Unlike Kafka's, a renewal replaces the old ticket when the new
-/// one is there, so that no login falls between the two, and it never gives up.
+/// The Kerberos identity of this node: the keys that decrypt client tickets, and a ticket for
+/// authenticating to other nodes, which is renewed before it expires. Unlike in Kafka, the old
+/// ticket is replaced only once the new one is available, so that no authentication fails in
+/// between, and renewal is retried indefinitely.
 ///
-/// Threads: [#subject] is called by any; renewals run on the queue.
+/// Threads: any thread may call [#subject]; renewals run on the queue.
 final class KerberosLogin {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.security.sasl.KerberosLogin");
@@ -39,18 +40,18 @@ final class KerberosLogin {
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private boolean isFailing;
 
-    /// Gives keys and tickets.
+    /// Supplies keys and tickets.
     interface Source {
-        /// @throws IOException with a line for people
+        /// @throws IOException with a one-line message for operators
         Subject login() throws IOException;
 
-        /// Renews what [#login] finds in a cache.
+        /// Renews the ticket cache that [#login] reads.
         ///
-        /// @return why that failed; null when it did not, or there is no cache
+        /// @return the reason for a failure; null on success, or if there is no cache
         @Nullable String renewCache();
     }
 
-    /// @param ticket null for a node that only takes logins
+    /// @param ticket null if the node only accepts authentications and initiates none
     private record Identity(Subject subject, @Nullable KerberosTicket ticket) {
         static Identity of(Subject subject) {
             for (KerberosTicket ticket : subject.getPrivateCredentials(KerberosTicket.class)) {
@@ -74,10 +75,10 @@ final class KerberosLogin {
         }
     }
 
-    /// Logs in for the first time.
+    /// Performs the initial login.
     ///
-    /// @param queue owns the renewals
-    /// @throws IOException with a line for people
+    /// @param queue runs the renewals
+    /// @throws IOException with a one-line message for operators
     KerberosLogin(
             Source source,
             KerberosRenewal renewal,
@@ -94,23 +95,24 @@ final class KerberosLogin {
         plan();
     }
 
-    /// Has the keys and tickets of this moment.
+    /// Returns the subject with the current keys and tickets.
     Subject subject() {
         return identity.subject();
     }
 
-    /// The name of this node with its realm; null where the login module has none.
+    /// Returns this node's principal, including the realm, or null if the login module provides
+    /// none.
     @Nullable String principal() {
         Set<Principal> principals = subject().getPrincipals();
         return principals.isEmpty() ? null : principals.iterator().next().getName();
     }
 
-    /// Whether this node can log in at others.
+    /// Whether this node can authenticate to other nodes.
     boolean hasTicket() {
         return identity.ticket() != null;
     }
 
-    /// Whether others can log in here.
+    /// Whether this node can authenticate clients.
     boolean hasKey() {
         String name = principal();
         return name != null
@@ -134,24 +136,20 @@ final class KerberosLogin {
             var renewed = Identity.of(source.login());
             if (renewed.endMs() <= oldEndMs) {
                 throw new IOException(
-                        complaint == null ? "the new ticket ends no later" : complaint);
+                        complaint == null ? "the new ticket does not expire later than the current one" : complaint);
             }
             identity = renewed;
             backoff.onSuccess();
             if (isFailing) {
                 isFailing = false;
-                log.info("The Kerberos ticket of {} is renewed again", principal());
+                log.info("Renewed the Kerberos ticket of {} after earlier failures", principal());
             }
             plan();
         } catch (IOException e) {
             if (!isFailing) {
                 isFailing = true;
                 log.warn(
-                        "The Kerberos ticket of {} cannot be renewed and ends at {}; this node"
-                                + " tries on: {}",
-                        principal(),
-                        Instant.ofEpochMilli(oldEndMs),
-                        e.getMessage());
+                        "Failed to renew the Kerberos ticket of {}, which expires at {};" + " retrying: {}", principal(), Instant.ofEpochMilli(oldEndMs), e.getMessage());
             }
             queue.schedule(backoff.onFailure(), this::renew);
         }

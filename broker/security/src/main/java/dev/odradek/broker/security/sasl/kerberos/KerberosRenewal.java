@@ -1,17 +1,18 @@
 package dev.odradek.broker.security.sasl.kerberos;
 
-/// When a ticket is renewed. Source: Kafka 4.3.1 KerberosLogin.
+/// Computes when to renew a Kerberos ticket. Source: Kafka 4.3.1 KerberosLogin.
 ///
 /// @param windowFactor `sasl.kerberos.ticket.renew.window.factor`
 /// @param jitter `sasl.kerberos.ticket.renew.jitter`
 /// @param pauseMsMin `sasl.kerberos.min.time.before.relogin`
 record KerberosRenewal(double windowFactor, double jitter, long pauseMsMin) {
 
-    /// All times are in ms since the epoch.
+    /// Returns the renewal time. All times are in ms since the epoch.
     ///
-    /// @param lastMs when this node logged in last
-    /// @param dice from 0 to 1
-    /// @return at most `endMs`; the least pause is kept unless the ticket would end in it
+    /// @param lastMs the time of this node's last login
+    /// @param dice a random value between 0 and 1
+    /// @return at most `endMs`; the minimum time between logins is respected unless the ticket
+    ///   would expire first
     long at(long startMs, long endMs, long lastMs, double dice) {
         double share = windowFactor + jitter * dice;
         long planned = Math.min(endMs, startMs + (long) ((endMs - startMs) * share));

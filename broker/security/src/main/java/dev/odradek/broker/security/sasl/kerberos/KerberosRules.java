@@ -7,16 +7,16 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a user's short name out of a Kerberos principal, by the first rule of
-/// `sasl.kerberos.principal.to.local.rules` that fits:
+/// Maps a Kerberos principal to a short user name, using the first matching rule of
+/// `sasl.kerberos.principal.to.local.rules`:
 ///
 /// ```
 /// rule = "DEFAULT"
 ///      | "RULE:[" components ":" text "]" [ "(" regex ")" ] [ "s/" regex "/" text "/" ["g"] ] ["/"] ["L" | "U"]
 /// ```
 ///
-/// In the first text `$0` is the realm, `$1` and `$2` are the components before it. `DEFAULT` takes
-/// the first component of a principal of this node's own realm. Source: Kafka 4.3.1
+/// In the first text, `$0` is the realm, and `$1` and `$2` are the components before it. `DEFAULT`
+/// returns the first component of a principal in this node's default realm. Source: Kafka 4.3.1
 /// KerberosShortNamer, KerberosRule.
 public final class KerberosRules {
     private static final Pattern PRINCIPAL = Pattern.compile("([^/@]*)(?:/([^/@]*))?@([^/@]*)");
@@ -25,12 +25,12 @@ public final class KerberosRules {
     private final List<Rule> rules = new ArrayList<>();
 
     private interface Rule {
-        /// @param parts the realm, then the components
+        /// @param parts the realm, followed by the components
         @Nullable String apply(List<String> parts);
     }
 
-    /// @param ownRealm the default realm of this node; empty where it has none
-    /// @throws IllegalArgumentException when one of the rules is none, with a line for people
+    /// @param ownRealm the default realm of this node; empty if it has none
+    /// @throws IllegalArgumentException if a rule is invalid, with a one-line message for operators
     KerberosRules(List<String> texts, String ownRealm) {
         for (String text : texts) {
             rules.add(
@@ -40,8 +40,8 @@ public final class KerberosRules {
         }
     }
 
-    /// @param principal such as `alice@REALM` or `kafka/host@REALM`
-    /// @return null when no rule makes a plain name of it
+    /// @param principal a full principal, such as `alice@REALM` or `kafka/host@REALM`
+    /// @return the short name, or null if no rule produces a simple name
     @Nullable String name(String principal) {
         var matcher = PRINCIPAL.matcher(principal);
         if (!matcher.matches()) {
@@ -60,11 +60,11 @@ public final class KerberosRules {
         return null;
     }
 
-    /// A rule that is spelt out.
+    /// A rule of the `RULE:` form.
     ///
-    /// @param text of the name, with references to the principal's parts
-    /// @param condition that the whole name has to match; null for none
-    /// @param searched what is replaced in it; null for nothing
+    /// @param text the name format, with references to the parts of the principal
+    /// @param condition the pattern that the whole name must match; null if there is none
+    /// @param searched the pattern to replace in the name; null if there is none
     private record Rewriting(
             int components,
             String text,
@@ -81,7 +81,7 @@ public final class KerberosRules {
             source.require("RULE:[");
             String count = source.until(':');
             if (!count.matches("\\d{1,9}")) {
-                throw source.wrong("has no number of components behind RULE:[");
+                throw source.wrong("has no component count after RULE:[");
             }
             int components = Integer.parseInt(count);
             String text = source.until(']');
@@ -90,7 +90,7 @@ public final class KerberosRules {
                     .results()
                     .allMatch(found -> isPart(found.group(1), components))) {
                 throw source.wrong(
-                        "refers to more than $0, the realm, and its " + components + " components");
+                        "contains a reference other than $0 (the realm) and its " + components + " components");
             }
             Pattern condition = source.skip("(") ? source.regex(')') : null;
             Pattern searched = null;
@@ -142,7 +142,7 @@ public final class KerberosRules {
         }
     }
 
-    /// The text of a rule, read from left to right.
+    /// A cursor that parses the text of a rule from left to right.
     private static final class Source {
         private final String rule;
         private int at;
@@ -159,14 +159,14 @@ public final class KerberosRules {
 
         void require(String expected) {
             if (!skip(expected)) {
-                throw wrong("does not begin with " + expected);
+                throw wrong("does not start with " + expected);
             }
         }
 
         String until(char end) {
             int found = rule.indexOf(end, at);
             if (found < 0) {
-                throw wrong("has no " + end + " behind \"" + rule.substring(at) + '"');
+                throw wrong("is missing " + end + " after \"" + rule.substring(at) + '"');
             }
             String text = rule.substring(at, found);
             at = found + 1;
@@ -178,33 +178,29 @@ public final class KerberosRules {
             try {
                 return Pattern.compile(text);
             } catch (PatternSyntaxException e) {
-                throw wrong("has the regular expression \"" + text + "\": " + e.getDescription());
+                throw wrong("has an invalid regular expression \"" + text + "\": " + e.getDescription());
             }
         }
 
-        /// A reference to a group that does not exist would only fail at somebody's login.
+        /// Validates the replacement now, because a reference to a missing group would otherwise
+        /// only fail when a client authenticates.
         void checkReplacement(Pattern searched, String replacement) {
             try {
                 Pattern.compile("(?:" + searched + ")|").matcher("").replaceFirst(replacement);
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw wrong("has the replacement \"" + replacement + "\": " + e.getMessage());
+                throw wrong("has an invalid replacement \"" + replacement + "\": " + e.getMessage());
             }
         }
 
         void requireEnd() {
             if (at < rule.length()) {
-                throw wrong("goes on with \"" + rule.substring(at) + "\" where it must end");
+                throw wrong("has unexpected trailing text \"" + rule.substring(at) + "\"");
             }
         }
 
         IllegalArgumentException wrong(String what) {
             return new IllegalArgumentException(
-                    "the rule "
-                            + rule
-                            + " "
-                            + what
-                            + "; rules are DEFAULT or, for example,"
-                            + " RULE:[2:$1@$0](kafka@.*)s/@.*//L");
+                    "the rule " + rule + " " + what + "; a rule is either DEFAULT or of the form" + " RULE:[2:$1@$0](kafka@.*)s/@.*//L");
         }
     }
 }

@@ -17,8 +17,8 @@ import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
 import org.jspecify.annotations.Nullable;
 
-/// Where this node gets keys and tickets from, by the options of a `Krb5LoginModule`: a key tab, or
-/// a ticket cache that `kinit` fills. Every call may wait for a KDC.
+/// Obtains this node's keys and tickets as the options of a `Krb5LoginModule` specify: from a
+/// keytab, or from a ticket cache that `kinit` fills. Every call may block on a KDC.
 ///
 /// @param kinit `sasl.kerberos.kinit.cmd`
 record KerberosSource(Map<String, String> options, String kinit, Disk disk)
@@ -42,7 +42,7 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         }
     }
 
-    /// Has `kinit` renew the ticket in the cache.
+    /// Runs `kinit` to renew the ticket in the cache.
     @Override
     public @Nullable String renewCache() {
         if (!is("useTicketCache")) {
@@ -58,11 +58,11 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
             process.getOutputStream().close();
             if (!process.waitFor(KINIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                return kinit + " -R did not end within " + KINIT_SECONDS_MAX + " s";
+                return kinit + " -R timed out after " + KINIT_SECONDS_MAX + " s";
             }
             String said =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.exitValue() == 0 ? null : kinit + " -R says: " + said.strip();
+            return process.exitValue() == 0 ? null : kinit + " -R failed: " + said.strip();
         } catch (IOException e) {
             return e.getMessage() + "; correct sasl.kerberos.kinit.cmd";
         } catch (InterruptedException _) {
@@ -79,33 +79,25 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         Path path = Path.of(file.replaceFirst("^FILE:", ""));
         if (!disk.exists(path)) {
             throw new IOException(
-                    "there is no key tab "
-                            + path
-                            + ": write it with ktadd, or correct the option keyTab");
+                    "the keytab " + path + " does not exist: create it with ktadd, or correct the keyTab" + " option");
         }
         try {
             disk.read(path);
         } catch (IOException e) {
             throw new IOException(
-                    "the key tab " + path + " cannot be read: let the user who starts this node",
+                    "the keytab " + path + " could not be read: make it readable by the user that runs this" + " node",
                     e);
         }
     }
 
-    /// Why the login module asks for a password.
+    /// Explains why the login module prompted for a password.
     private String missing() {
-        String principal = options.getOrDefault("principal", "the user who starts this node");
+        String principal = options.getOrDefault("principal", "the user that runs this node");
         if (is("useKeyTab")) {
-            return "the key tab "
-                    + options.getOrDefault("keyTab", "of this machine")
-                    + " has no key of "
-                    + principal
-                    + ": correct the option principal, or add the key with ktadd";
+            return "the keytab " + options.getOrDefault("keyTab", "of this machine") + " has no key for " + principal + ": correct the principal option, or add the key with ktadd";
         }
         return is("useTicketCache")
-                ? "the ticket cache "
-                        + options.getOrDefault("ticketCache", "of the user who starts this node")
-                        + " has no valid ticket: get one with kinit"
+                ? "the ticket cache " + options.getOrDefault("ticketCache", "of the user that runs this node") + " has no valid ticket: obtain one with kinit"
                 : "the login module has neither useKeyTab=true nor useTicketCache=true: add one";
     }
 
@@ -113,7 +105,7 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         return "true".equalsIgnoreCase(options.get(option));
     }
 
-    /// The only entry of a configuration of its own.
+    /// A private JAAS configuration with a single entry.
     private static final class Entry extends Configuration {
         private final AppConfigurationEntry entry;
 
@@ -129,7 +121,7 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         }
     }
 
-    /// Nobody is there to type a password.
+    /// Rejects password prompts, because a node cannot respond to them interactively.
     private static final class Questions {
         private boolean wereAsked;
 

@@ -26,7 +26,8 @@ final class NativeGss {
         return Boolean.getBoolean("sun.security.jgss.native");
     }
 
-    /// Why `subject`, or code without one, cannot accept tickets for `principal`; null if it can.
+    /// Returns the reason why `subject` (or code without a subject, if null) cannot accept tickets
+    /// for `principal`, or null if it can.
     static @Nullable String acceptorFailure(@Nullable Subject subject, String principal) {
         String[] parts = GssapiServer.serviceAndHost(principal);
         String service = parts.length > 1 ? String.join("@", parts) : null;

@@ -6,9 +6,10 @@ import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.wire.Principal;
 
-/// GSSAPI whose clients get short names, which ACLs are written for: `alice` for `alice@REALM`.
+/// Wraps GSSAPI to give clients the short names that ACLs refer to, such as `alice` for
+/// `alice@REALM`.
 ///
-/// @param mechanism names clients by their whole Kerberos principals
+/// @param mechanism produces full Kerberos principals
 public record ShortNames(ServerMechanism mechanism, KerberosRules rules)
         implements ServerMechanism {
     @Override
@@ -27,8 +28,7 @@ public record ShortNames(ServerMechanism mechanism, KerberosRules rules)
         return name == null
                 ? new ServerExchange.Refused(
                         null,
-                        "no rule of sasl.kerberos.principal.to.local.rules makes a plain name of "
-                                + LogText.quoted(client))
+                        "no rule in sasl.kerberos.principal.to.local.rules produces a simple" + " name for " + LogText.quoted(client))
                 : new ServerExchange.Accepted(
                         accepted.token(), new Principal("User", name), accepted.expiresMs());
     }

@@ -2,14 +2,14 @@ package dev.odradek.broker.security.sasl.mechanism;
 
 import dev.odradek.broker.peer.PeerLogin;
 
-/// A mechanism by which this node logs in at others. Any thread.
+/// A mechanism with which this node authenticates to other nodes. Thread-safe.
 public interface ClientMechanism {
-    /// Begins a login at a host.
+    /// Starts an authentication to a host.
     Exchange begin(String host);
 
-    /// One login, on one thread at a time. It may wait, and take milliseconds.
+    /// One authentication, used by one thread at a time. A step may block or take milliseconds.
     interface Exchange {
-        /// @param challenge the other side's last token; empty at the beginning
+        /// @param challenge the server's last token; empty for the first step
         PeerLogin.Step next(byte[] challenge);
     }
 }

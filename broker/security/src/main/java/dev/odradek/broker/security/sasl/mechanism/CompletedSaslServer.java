@@ -53,6 +53,6 @@ public record CompletedSaslServer(String mechanism, String user, Map<String, Obj
 
     @Override
     public void dispose() {
-        // It holds no resources.
+        // This object holds no resources.
     }
 }

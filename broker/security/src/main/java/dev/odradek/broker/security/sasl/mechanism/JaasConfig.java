@@ -19,10 +19,10 @@ import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the login modules for a mechanism of a listener: those of the setting
-/// `listener.name.<listener>.<mechanism>.sasl.jaas.config`, or of the file that the system property
-/// `java.security.auth.login.config` names, where `<listener>.KafkaServer` goes before
-/// `KafkaServer`. Source: Kafka 4.3.1 JaasContext, JaasConfig.
+/// Finds the login modules for a mechanism of a listener, in the setting
+/// `listener.name.<listener>.<mechanism>.sasl.jaas.config` or else in the file that the system
+/// property `java.security.auth.login.config` names. In that file, `<listener>.KafkaServer` takes
+/// precedence over `KafkaServer`. Source: Kafka 4.3.1 JaasContext, JaasConfig.
 public final class JaasConfig {
     private static final String FILE_PROPERTY = "java.security.auth.login.config";
     private static final String FILE_ENTRY = "KafkaServer";
@@ -35,8 +35,8 @@ public final class JaasConfig {
 
     private JaasConfig() {}
 
-    /// @return at least one
-    /// @throws InvalidSettingException when there is none, or it cannot be understood
+    /// @return at least one entry
+    /// @throws InvalidSettingException if no entry exists, or an entry is invalid
     public static List<JaasEntry> entries(BrokerConfig config, String listener, String mechanism) {
         Password own = config.getForMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
         String setting =
@@ -46,9 +46,9 @@ public final class JaasConfig {
                 : List.of(parse(own.secret(), setting));
     }
 
-    /// Reads `<login module> <flag> (<option>=<value>)* ;`.
+    /// Parses `<login module> <flag> (<option>=<value>)* ;`.
     ///
-    /// @param setting that has the text, for people; the text itself is a secret
+    /// @param setting the name of the setting, for error messages; the text itself is a secret
     static JaasEntry parse(String text, String setting) {
         var tokens = new StreamTokenizer(new StringReader(text));
         tokens.slashSlashComments(true);
@@ -58,11 +58,11 @@ public final class JaasConfig {
         }
         String module = next(tokens);
         if (module == null) {
-            throw wrong(setting, "begins with no login module");
+            throw wrong(setting, "does not start with a login module");
         }
         String flag = next(tokens);
         if (flag == null || !FLAGS.contains(flag.toUpperCase(Locale.ROOT))) {
-            throw wrong(setting, "has no flag such as required after the login module");
+            throw wrong(setting, "has no control flag, such as required, after the login module");
         }
         Map<String, String> options = new HashMap<>();
         String option = next(tokens);
@@ -72,9 +72,7 @@ public final class JaasConfig {
             if (value == null) {
                 throw wrong(
                         setting,
-                        "has no value for the option "
-                                + option
-                                + "; a value that is no plain word needs double quotes");
+                        "has no value for the option " + option + "; a value that is not a plain word must be in double quotes");
             }
             options.put(option, value);
             option = next(tokens);
@@ -90,7 +88,7 @@ public final class JaasConfig {
 
     /// Applies the system properties that restrict login modules. The allow list takes precedence.
     ///
-    /// @param where the module is named, for the error message
+    /// @param where the place that names the module, for the error message
     private static JaasEntry.Module allowedModule(String className, String where) {
         String allowed = System.getProperty(ALLOWED_PROPERTY);
         boolean isAllowed =
@@ -116,7 +114,8 @@ public final class JaasConfig {
                 .anyMatch(className.trim()::equals);
     }
 
-    /// The next word or quoted text; null when something else comes, or the end.
+    /// Returns the next word or quoted string, or null for any other token and at the end of the
+    /// input.
     private static @Nullable String next(StreamTokenizer tokens) {
         try {
             tokens.nextToken();
@@ -148,27 +147,11 @@ public final class JaasConfig {
             found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
         } catch (SecurityException e) {
             throw new InvalidSettingException(
-                    "The system property "
-                            + FILE_PROPERTY
-                            + "="
-                            + file
-                            + " names no JAAS configuration: "
-                            + e.getMessage());
+                    "Failed to load the JAAS configuration from the system property " + FILE_PROPERTY + "=" + file + ": " + e.getMessage());
         }
         if (found == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + setting
-                            + ": set it, or have the system property "
-                            + FILE_PROPERTY
-                            + " ("
-                            + (file == null ? "not set" : file)
-                            + ") name a file with an entry "
-                            + FILE_ENTRY
-                            + " or "
-                            + listener
-                            + "."
-                            + FILE_ENTRY);
+                    "Missing configuration " + setting + ": set it, or point the system property " + FILE_PROPERTY + " (" + (file == null ? "not set" : file) + ") to a file with a " + FILE_ENTRY + " or " + listener + "." + FILE_ENTRY + " entry");
         }
         List<JaasEntry> entries = new ArrayList<>();
         for (AppConfigurationEntry entry : found) {

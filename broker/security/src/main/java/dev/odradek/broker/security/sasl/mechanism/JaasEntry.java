@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a JAAS configuration says for one login module. Names of Kafka's modules only tell which of
-/// the mechanisms here is meant: nothing is loaded by them.
+/// One login module of a JAAS configuration, with its options. The class names of Kafka's modules
+/// only select a built-in mechanism; these classes are not loaded.
 public record JaasEntry(Module module, Map<String, String> options) {
 
-    /// The login modules that are understood, under the names that Kafka's users write.
+    /// The recognized login modules, with the class names that Kafka configurations use.
     public enum Module {
         PLAIN("org.apache.kafka.common.security.plain.PlainLoginModule"),
         SCRAM("org.apache.kafka.common.security.scram.ScramLoginModule"),
         OAUTHBEARER("org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule"),
         KERBEROS("com.sun.security.auth.module.Krb5LoginModule"),
-        /// Any other class; it is loaded where a mechanism needs it.
+        /// Any other class. It is loaded if a mechanism needs it.
         OF_USER("");
 
         private final String className;
@@ -38,7 +38,7 @@ public record JaasEntry(Module module, Map<String, String> options) {
         options = Map.copyOf(options);
     }
 
-    /// The first value of an option among some entries; null when none has it.
+    /// Returns the first value of an option in `entries`, or null if no entry has it.
     public static @Nullable String option(List<JaasEntry> entries, String name) {
         for (JaasEntry entry : entries) {
             String value = entry.options.get(name);
@@ -49,7 +49,7 @@ public record JaasEntry(Module module, Map<String, String> options) {
         return null;
     }
 
-    /// The options whose names have a prefix, with the first value of each among some entries.
+    /// Returns the options whose names start with `prefix`, each with its first value in `entries`.
     public static Map<String, String> options(List<JaasEntry> entries, String prefix) {
         Map<String, String> options = new TreeMap<>();
         entries.reversed().forEach(entry -> options.putAll(entry.options));
@@ -57,7 +57,7 @@ public record JaasEntry(Module module, Map<String, String> options) {
         return options;
     }
 
-    /// Without the values, which are secrets.
+    /// Omits the option values, which are secrets.
     @Override
     public String toString() {
         return module + " with " + options.keySet();

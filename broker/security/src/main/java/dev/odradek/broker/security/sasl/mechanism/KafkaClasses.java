@@ -5,8 +5,8 @@ import dev.odradek.broker.config.table.SaslSettings;
 import java.util.Map;
 import java.util.Set;
 
-/// The classes of Kafka that have a built-in equivalent. They are recognized by their exact names:
-/// any other class is loaded, whatever its package.
+/// The Kafka classes that have a built-in equivalent. They are recognized by their exact names: any
+/// other class is loaded, regardless of its package.
 public final class KafkaClasses {
     private static final String SECURITY = "org.apache.kafka.common.security.";
     private static final String OAUTH = SECURITY + "oauthbearer.";

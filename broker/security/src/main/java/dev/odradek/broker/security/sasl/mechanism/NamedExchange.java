@@ -4,9 +4,9 @@ import java.util.function.Function;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// A login at whose end somebody else names the client.
+/// An exchange whose authenticated principal is mapped by another function when it succeeds.
 ///
-/// @param naming may also refuse the client
+/// @param naming maps the principal; may also reject the client
 public record NamedExchange(
         ServerExchange exchange, Function<ServerExchange.Accepted, ServerExchange.Verdict> naming)
         implements ServerExchange {

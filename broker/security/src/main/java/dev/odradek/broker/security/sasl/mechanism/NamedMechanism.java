@@ -3,12 +3,13 @@ package dev.odradek.broker.security.sasl.mechanism;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 
-/// A mechanism whose clients a class of the user's names. That may block, so all of it does.
+/// A mechanism whose principals come from a custom principal builder. The builder may block, so the
+/// whole mechanism counts as blocking.
 public record NamedMechanism(String name, ServerMechanism mechanism, PrincipalBuilder builder)
         implements ServerMechanism {
     @Override
     public ServerExchange begin() {
-        throw new IllegalStateException("nobody is named without a connection");
+        throw new IllegalStateException("A custom principal builder requires a connection");
     }
 
     @Override

@@ -4,46 +4,49 @@ import dev.odradek.wire.Principal;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// One login of a client. One token after another, until the verdict is not a challenge.
+/// The server side of one authentication. Tokens are evaluated one at a time until the result is
+/// not a challenge.
 public interface ServerExchange {
-    /// @param token what the client sent, whatever it is
+    /// @param token untrusted bytes from the client
     Verdict next(byte[] token);
 
-    /// The mechanism's own object, for classes of the user's; null where it has none.
+    /// Returns the underlying `SaslServer` for custom classes, or null if the mechanism has none.
     default @Nullable SaslServer login() {
         return null;
     }
 
-    /// The reason for the log if the last challenge reported a failure, as with OAUTHBEARER. The
-    /// client may disconnect instead of acknowledging it, so [Refused] may never follow.
+    /// Returns the reason to log if the last challenge reported a failure, as with OAUTHBEARER, or
+    /// null otherwise. The client may disconnect instead of acknowledging the failure, so [Refused]
+    /// may never follow.
     default @Nullable String pendingFailure() {
         return null;
     }
 
-    /// Lets go of what the login holds. Called once, when its connection has ended or another login
-    /// has taken its place.
+    /// Releases the resources of the exchange. Called once, when the connection has closed or a
+    /// re-authentication has replaced this exchange.
     default void dispose() {}
 
-    /// What follows from a token.
+    /// The result of evaluating a token.
     sealed interface Verdict {}
 
-    /// The client has to answer this.
+    /// The client must respond to this challenge.
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
     record Challenge(byte[] token) implements Verdict {}
 
-    /// The client is known.
+    /// The client is authenticated.
     ///
-    /// @param token the last word; null where the mechanism has none
-    /// @param expiresMs when the credential ends, in ms since the epoch, or [#NEVER]
+    /// @param token the server's final token; null if the mechanism has none
+    /// @param expiresMs the expiry time of the credential in ms since the epoch, or [#NEVER]
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
     record Accepted(byte @Nullable [] token, Principal principal, long expiresMs)
             implements Verdict {
         public static final long NEVER = Long.MAX_VALUE;
     }
 
-    /// The client is not who it says.
+    /// Authentication failed.
     ///
-    /// @param told what the client is told; null for the text that gives nothing away
-    /// @param reason for the log
+    /// @param told the error message for the client; null for a generic message that reveals
+    ///   nothing
+    /// @param reason the reason to log
     record Refused(@Nullable String told, String reason) implements Verdict {}
 }

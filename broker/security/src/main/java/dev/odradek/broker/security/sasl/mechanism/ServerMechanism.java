@@ -2,17 +2,18 @@ package dev.odradek.broker.security.sasl.mechanism;
 
 import dev.odradek.broker.dispatch.ConnectionState;
 
-/// A mechanism by which clients log in, for all connections of a listener. Any thread.
+/// A mechanism that authenticates clients, shared by all connections of a listener. Thread-safe.
 public interface ServerMechanism {
-    /// Begins a login.
+    /// Starts an authentication.
     ServerExchange begin();
 
-    /// As [#begin()], where the login depends on the connection.
+    /// Like [#begin()], for mechanisms that depend on the connection.
     default ServerExchange begin(ConnectionState connection) {
         return begin();
     }
 
-    /// Whether a login may wait or take milliseconds, and so must not run on an event loop.
+    /// Whether an authentication may block or take milliseconds, and so must not run on an event
+    /// loop.
     default boolean blocks() {
         return false;
     }

@@ -3,18 +3,18 @@ package dev.odradek.broker.security.sasl.mechanism;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import java.util.List;
 
-/// The user as whom this node logs in at others.
+/// The credentials with which this node authenticates to other nodes.
 ///
-/// @param isToken for SCRAM: the user is the id of a delegation token, the password its HMAC
+/// @param isToken for SCRAM, whether the user is a delegation token ID and the password is its HMAC
 public record UserPassword(String user, String password, boolean isToken) {
     public UserPassword(String user, String password) {
         this(user, password, false);
     }
 
-    /// The options `username` and `password` of a JAAS configuration.
+    /// Returns the `username` and `password` options of a JAAS configuration.
     ///
-    /// @param purpose what the login is for, for people
-    /// @throws InvalidSettingException when there are none
+    /// @param purpose what the credentials are used for, for the error message
+    /// @throws InvalidSettingException if either option is missing
     public static UserPassword of(List<JaasEntry> entries, String purpose) {
         String user = JaasEntry.option(entries, "username");
         String password = JaasEntry.option(entries, "password");
@@ -28,7 +28,7 @@ public record UserPassword(String user, String password, boolean isToken) {
                 user, password, "true".equalsIgnoreCase(JaasEntry.option(entries, "tokenauth")));
     }
 
-    /// Without the secret.
+    /// Omits the password.
     @Override
     public String toString() {
         return user;

@@ -1,4 +1,4 @@
-/// The interfaces that each SASL mechanism implements, and the JAAS configuration that sets it up.
+/// The interfaces that each SASL mechanism implements, and its JAAS configuration.
 @NullMarked
 package dev.odradek.broker.security.sasl.mechanism;
 

@@ -2,15 +2,15 @@ package dev.odradek.broker.security.sasl.oauth;
 
 import java.io.IOException;
 
-/// Tokens in which this node says who it is, for a provider that gives others for them. Any thread.
-/// Source: RFC 7521; Kafka 4.3.1 AssertionSupplierFactory.
+/// Supplies the signed JWTs with which this node identifies itself to an OAuth provider, in
+/// exchange for access tokens. Thread-safe. Source: RFC 7521; Kafka 4.3.1 AssertionSupplierFactory.
 interface Assertion {
-    /// One that is valid now, in the compact form.
+    /// Returns a currently valid assertion in compact serialization.
     ///
-    /// @throws IOException when there is none, with the reason for people
+    /// @throws IOException if no assertion is available; the message is meant for operators
     String text() throws IOException;
 
-    /// One that somebody else signs, and puts into a file.
+    /// An assertion that another process signs and writes to a file.
     record InFile(OAuthFile file) implements Assertion {
         @Override
         public String text() throws IOException {
@@ -19,7 +19,7 @@ interface Assertion {
                 Jwt.parse(text);
                 return text;
             } catch (IllegalArgumentException e) {
-                throw file.refusal("it has no token: " + e.getMessage());
+                throw file.refusal("it does not contain a valid JWT: " + e.getMessage());
             }
         }
     }

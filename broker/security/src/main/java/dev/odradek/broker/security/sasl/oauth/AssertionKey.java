@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The private key that signs assertions. Its file may change at any time.
 ///
-/// @param passphrase of an encrypted key
+/// @param passphrase the passphrase of an encrypted key
 record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password passphrase) {
 
     /// The values of `sasl.oauthbearer.assertion.algorithm`. Source: RFC 7518 section 3.1.
@@ -51,14 +51,7 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
                             SaslSettings.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE);
             if (!algorithm.takes(key)) {
                 throw file.refusal(
-                        "its key is of type "
-                                + key.getAlgorithm()
-                                + ", and "
-                                + SaslSettings.SASL_OAUTHBEARER_ASSERTION_ALGORITHM
-                                + "="
-                                + algorithm
-                                + " needs "
-                                + algorithm.key);
+                        "the key is of type " + key.getAlgorithm() + ", but " + SaslSettings.SASL_OAUTHBEARER_ASSERTION_ALGORITHM + "=" + algorithm + " requires " + algorithm.key);
             }
             var assertion = new JsonWebSignature();
             assertion.getHeaders().setFullHeaderAsJsonString(header);
@@ -72,7 +65,8 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
         }
     }
 
-    /// Kafka takes keys without the lines that frame them in PEM, too.
+    /// Adds the PEM BEGIN and END lines if they are missing, because Kafka also accepts keys
+    /// without them.
     private String framed(String text) {
         String label = passphrase == null ? "PRIVATE KEY" : "ENCRYPTED PRIVATE KEY";
         return text.contains("-BEGIN ")

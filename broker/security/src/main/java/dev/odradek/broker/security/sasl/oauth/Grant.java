@@ -8,20 +8,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How this node proves to a provider of tokens who it is. Source: RFC 6749 section 4.4, RFC 7523
-/// section 2; Kafka 4.3.1 ClientSecretRequestFormatter, ClientAssertionRequestFormatter,
+/// The way in which this node authenticates to a token endpoint. Source: RFC 6749 section 4.4, RFC
+/// 7523 section 2; Kafka 4.3.1 ClientSecretRequestFormatter, ClientAssertionRequestFormatter,
 /// JwtBearerRequestFormatter.
 sealed interface Grant {
-    /// The fields of the request, not yet encoded; the caller may add some.
+    /// Returns the form fields of the request, not yet encoded. The caller may add more.
     ///
-    /// @throws IOException when they cannot be made, with the reason for people
+    /// @throws IOException if the fields cannot be created; the message is meant for operators
     Map<String, String> form() throws IOException;
 
     default Map<String, String> headers() {
         return Map.of();
     }
 
-    /// An id and a secret.
+    /// The client credentials grant with a client ID and secret.
     record Secret(UserPassword client) implements Grant {
         @Override
         public Map<String, String> form() {
@@ -36,9 +36,9 @@ sealed interface Grant {
         }
     }
 
-    /// An assertion in place of the secret.
+    /// The client credentials grant with an assertion instead of a secret.
     ///
-    /// @param id of the client, for providers that do not take it from the assertion
+    /// @param id the client ID, for providers that do not read it from the assertion
     record SignedClient(Assertion assertion, @Nullable String id) implements Grant {
         @Override
         public Map<String, String> form() throws IOException {
@@ -55,7 +55,7 @@ sealed interface Grant {
         }
     }
 
-    /// An assertion that is exchanged for the token.
+    /// The JWT bearer grant: an assertion is exchanged for the token.
     record Bearer(Assertion assertion) implements Grant {
         @Override
         public Map<String, String> form() throws IOException {

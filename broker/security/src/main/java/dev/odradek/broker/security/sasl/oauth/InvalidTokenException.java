@@ -2,7 +2,8 @@ package dev.odradek.broker.security.sasl.oauth;
 
 import java.util.List;
 
-/// An OAUTHBEARER token is rejected. The message is for the log, and never contains the token.
+/// Thrown if an OAUTHBEARER token is rejected. The message is for the log and never contains the
+/// token.
 final class InvalidTokenException extends Exception {
     private final String response;
 

@@ -32,7 +32,8 @@ final class IssuerKeys implements VerificationKeyResolver {
             LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
-    /// Shortest interval between refreshes that unknown keys trigger: any client can name one.
+    /// The minimum interval between refreshes triggered by unknown keys, because any client can
+    /// name an unknown key.
     private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int FIRST_READ_ATTEMPTS = 4;
@@ -47,13 +48,14 @@ final class IssuerKeys implements VerificationKeyResolver {
 
     private record Read(List<JsonWebKey> keys, String text) {}
 
-    /// Reads the keys for the first time.
+    /// Loads the initial keys.
     ///
-    /// @param queue owns the refreshing
+    /// @param queue runs the refreshes
     /// @param refreshMs `sasl.oauthbearer.jwks.endpoint.refresh.ms`
-    /// @param pause after failures, by `sasl.oauthbearer.jwks.endpoint.retry.backoff.ms` and its
-    ///   maximum
-    /// @throws InvalidSettingException when they cannot be read: nobody could log in
+    /// @param pause the backoff after failures, from
+    ///   `sasl.oauthbearer.jwks.endpoint.retry.backoff.ms` and its maximum
+    /// @throws InvalidSettingException if the keys cannot be read, because no client could
+    ///   authenticate
     IssuerKeys(
             OAuthResource source,
             TaskQueue queue,
@@ -70,10 +72,7 @@ final class IssuerKeys implements VerificationKeyResolver {
             this.last = firstRead();
         } catch (IOException | IllegalArgumentException e) {
             throw new InvalidSettingException(
-                    "The keys that verify tokens cannot be read from "
-                            + source
-                            + ", see sasl.oauthbearer.jwks.endpoint.url: "
-                            + e.getMessage());
+                    "Failed to read the JWKS from " + source + " (sasl.oauthbearer.jwks.endpoint.url): " + e.getMessage());
         }
         if (!source.isFile()) {
             queue.schedule(refreshMs, this::refresh);
@@ -144,7 +143,8 @@ final class IssuerKeys implements VerificationKeyResolver {
         queue.schedule(waitMs, this::refresh);
     }
 
-    /// Repeats a request that fails quickly, since a failure here stops the node.
+    /// Retries failures other than timeouts, because a failure here prevents the node from
+    /// starting.
     private Read firstRead() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /// The client side of OAUTHBEARER. Source: RFC 7628.
 ///
-/// @param extensions sent with each token
+/// @param extensions the SASL extensions that are sent with each token
 record OAuthClient(RefreshingToken token, Map<String, String> extensions)
         implements ClientMechanism {
     private static final char SEPARATOR = 1;

@@ -23,9 +23,9 @@ public final class OAuthExtensions {
                 && VALUE.matcher(value).matches();
     }
 
-    /// The extensions of the JAAS options `extension_<name>`.
+    /// Returns the extensions that the JAAS options `extension_<name>` define.
     ///
-    /// @throws InvalidSettingException if one cannot be sent
+    /// @throws InvalidSettingException if an extension is invalid
     static Map<String, String> of(List<JaasEntry> entries, String listener) {
         Map<String, String> extensions = new TreeMap<>();
         JaasEntry.options(entries, OPTION_PREFIX)
@@ -33,12 +33,7 @@ public final class OAuthExtensions {
                     String name = option.substring(OPTION_PREFIX.length());
                     if (!isValid(name, value)) {
                         throw new InvalidSettingException(
-                                "Invalid JAAS option "
-                                        + option
-                                        + " of listener "
-                                        + listener
-                                        + ": the name of an extension consists of letters and is"
-                                        + " not auth, and its value is printable ASCII");
+                                "Invalid JAAS option " + option + " of listener " + listener + ": an extension name must consist of letters and must" + " not be auth, and its value must be printable ASCII");
                     }
                     extensions.put(name, value);
                 });

@@ -10,15 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// A file for the logins of this node, read anew whenever it is needed. Only those are touched that
-/// whoever starts the process allows by the system property
-/// `org.apache.kafka.sasl.oauthbearer.allowed.files`. Source: Kafka 4.3.1 ConfigurationUtils.
+/// A file that this node uses to obtain tokens, read again on each use. Only files listed in the
+/// system property `org.apache.kafka.sasl.oauthbearer.allowed.files` are accessed. Source: Kafka
+/// 4.3.1 ConfigurationUtils.
 ///
-/// @param setting that names it, for people
+/// @param setting the setting that names the file, for error messages
 record OAuthFile(Setting<?> setting, Path path, Disk disk) {
     private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.files";
 
-    /// @throws InvalidSettingException when it is not allowed
+    /// @throws InvalidSettingException if the file is not in the allow list
     static OAuthFile of(Setting<?> setting, String text, Disk disk) {
         Path path = LocalPath.of(text, "configuration " + setting).toAbsolutePath();
         boolean isAllowed =
@@ -27,7 +27,7 @@ record OAuthFile(Setting<?> setting, Path path, Disk disk) {
         var file = new OAuthFile(setting, path, disk);
         if (!isAllowed) {
             throw new InvalidSettingException(
-                    file.told("it must be in the list of the system property " + ALLOWED));
+                    file.told("it must be listed in the system property " + ALLOWED));
         }
         return file;
     }
@@ -40,7 +40,7 @@ record OAuthFile(Setting<?> setting, Path path, Disk disk) {
         }
     }
 
-    /// @param why and what to do
+    /// @param why the reason, including how to fix it
     IOException refusal(String why) {
         return new IOException(told(why));
     }

@@ -75,7 +75,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
         return send(new Request(url, Map.of(), null));
     }
 
-    /// @param form URL-encoded
+    /// @param form the URL-encoded request body
     String post(URI url, Map<String, String> headers, String form) throws IOException {
         return send(new Request(url, headers, form));
     }
@@ -145,7 +145,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
                     .map(name -> ": " + fields.get(name))
                     .collect(Collectors.joining());
         } catch (IllegalArgumentException _) {
-            return ""; // not JSON, such as the error page of a proxy
+            return ""; // The body is not JSON. It may be the error page of a proxy.
         }
     }
 }

@@ -11,27 +11,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 
-/// An endpoint of an OAuth provider, or a file in its place.
+/// An endpoint of an OAuth provider, or a local file that replaces it.
 record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
     private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
     /// Parses the URL of a setting, which must be listed in the system property
     /// `org.apache.kafka.sasl.oauthbearer.allowed.urls`. Source: Kafka 4.3.1 ConfigurationUtils.
     ///
-    /// @throws InvalidSettingException if it is not a URL, or not allowed
+    /// @throws InvalidSettingException if the text is not a URL, or the URL is not allowed
     static URI allowedUrl(String setting, String text) {
         boolean isAllowed =
                 Arrays.stream(System.getProperty(ALLOWED, "").split(","))
                         .anyMatch(each -> each.trim().equals(text));
         if (!isAllowed) {
             throw InvalidSettingException.of(
-                    setting, text, "must be in the list of the system property " + ALLOWED);
+                    setting, text, "must be listed in the system property " + ALLOWED);
         }
         try {
             var url = new URI(text);
             if (url.getScheme() == null || !url.getScheme().matches("(?i)https?|file")) {
                 throw InvalidSettingException.of(
-                        setting, text, "must begin with https:, http: or file:");
+                        setting, text, "must start with https:, http: or file:");
             }
             return url;
         } catch (URISyntaxException e) {
@@ -52,7 +52,7 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
                 SmallFile.read(disk, LocalPath.of(path, "the URL " + url)), StandardCharsets.UTF_8);
     }
 
-    /// @param form URL-encoded
+    /// @param form the URL-encoded request body
     String post(Map<String, String> headers, String form) throws IOException {
         return http.post(url, headers, form);
     }

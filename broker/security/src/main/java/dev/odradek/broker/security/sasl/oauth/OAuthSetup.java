@@ -23,8 +23,8 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Sets up the built-in OAUTHBEARER from the settings of one listener. `SaslPlugs` has made sure
-/// that they name no custom class.
+/// Sets up the built-in OAUTHBEARER mechanism from the settings of one listener. `SaslPlugins` has
+/// already verified that they name no custom class.
 ///
 /// @param entries the listener's JAAS configuration
 /// @param queue refreshes the issuer's keys and the node's token
@@ -42,13 +42,14 @@ public record OAuthSetup(
 
     private static final int TIMEOUT_MS_DEFAULT = 10_000;
 
-    /// Keeps a backoff of 0 from flooding a provider that is down: retries never stop.
+    /// The lower bound of the maximum backoff. Retries never stop, so a backoff of 0 would flood a
+    /// provider that is down.
     private static final long BACKOFF_MAX_MS_MIN = 100;
 
-    /// The server side. Unlike Kafka, a listener accepts unsigned tokens only if it names the
-    /// handler for them.
+    /// Returns the server side. Unlike in Kafka, a listener accepts unsigned tokens only if it
+    /// explicitly names the handler for them.
     ///
-    /// @throws InvalidSettingException if tokens cannot be validated as the settings say
+    /// @throws InvalidSettingException if tokens cannot be validated with these settings
     public ServerMechanism server() {
         String handler = get(SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS);
         if (KafkaClasses.UNSECURED_VALIDATOR_HANDLER.equals(handler)) {
@@ -92,8 +93,8 @@ public record OAuthSetup(
                 clock);
     }
 
-    /// Without a handler, the issuer's keys and settings for unverified tokens contradict each
-    /// other, and one of them would have to be ignored.
+    /// Rejects a JWKS URL combined with settings for unverified tokens. Without an explicit handler
+    /// they contradict each other, and one would have to be ignored.
     private void rejectUnsecuredValidation() {
         Set<String> conflicts = new TreeSet<>(JaasEntry.options(entries, "").keySet());
         conflicts.retainAll(UnsecuredTokenValidator.OPTIONS);
@@ -103,19 +104,14 @@ public record OAuthSetup(
         }
         if (!conflicts.isEmpty()) {
             throw new InvalidSettingException(
-                    "Listener %s has both %s and settings for unverified tokens (%s): remove them, or choose with %s"
-                            .formatted(
-                                    listener,
-                                    SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
-                                    String.join(", ", conflicts),
-                                    SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
+                    ("Listener %s has both %s and settings for unverified tokens (%s): remove" + " these settings, or select a handler with %s").formatted(listener, SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL, String.join(", ", conflicts), SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
         }
     }
 
-    /// The client side.
+    /// Returns the client side.
     ///
-    /// @param random cryptographically secure
-    /// @throws InvalidSettingException if the settings do not say where a token comes from
+    /// @param random must be cryptographically secure
+    /// @throws InvalidSettingException if the settings specify no token source
     public ClientMechanism client(RandomGenerator random) {
         var token =
                 new RefreshingToken(
@@ -139,7 +135,7 @@ public record OAuthSetup(
                 Math.max(get(initialMs), 1), Math.max(get(maxMs), BACKOFF_MAX_MS_MIN));
     }
 
-    /// @param setting that has the URL, for error messages
+    /// @param setting the name of the setting that holds the URL, for error messages
     OAuthResource resource(String setting, String text) {
         URI url = OAuthResource.allowedUrl(setting, text);
         return new OAuthResource(
@@ -155,7 +151,7 @@ public record OAuthSetup(
         return Objects.requireNonNullElse(get(setting), TIMEOUT_MS_DEFAULT);
     }
 
-    /// TLS by the `ssl.*` options of the JAAS entry, or null if it has none.
+    /// Returns a socket factory for the `ssl.*` options of the JAAS entry, or null if it has none.
     private @Nullable SSLSocketFactory tls() {
         Map<String, String> options = JaasEntry.options(entries, "ssl.");
         try {
@@ -168,7 +164,8 @@ public record OAuthSetup(
         }
     }
 
-    /// The value for the mechanism, else for the listener, else for the node.
+    /// Returns the value of a setting for the mechanism, falling back to the listener and then to
+    /// the node.
     <T extends @Nullable Object> T get(Setting<T> setting) {
         var own = config.getForMechanism(listener, MECHANISM, setting);
         return own == null ? config.getForListener(listener, setting) : own;

@@ -1,17 +1,17 @@
 package dev.odradek.broker.security.sasl.oauth;
 
-/// Decides when a token is refreshed, by the `sasl.login.refresh.*` settings. Source: Kafka 4.3.1
-/// ExpiringCredentialRefreshingLogin.
+/// Computes when a token is refreshed, from the `sasl.login.refresh.*` settings. Source: Kafka
+/// 4.3.1 ExpiringCredentialRefreshingLogin.
 ///
-/// @param windowFactor share of the token's lifetime after which it is refreshed
-/// @param windowJitter largest random addition to that share
-/// @param minPeriodMs shortest time until the refresh
-/// @param bufferMs shortest time between the refresh and the expiry
+/// @param windowFactor the fraction of the token's lifetime after which it is refreshed
+/// @param windowJitter the maximum random addition to that fraction
+/// @param minPeriodMs the minimum time until the refresh
+/// @param bufferMs the minimum time between the refresh and the expiry
 record RefreshSchedule(double windowFactor, double windowJitter, long minPeriodMs, long bufferMs) {
-    /// The time of the next refresh; all times are in milliseconds since the epoch. If the
-    /// remaining lifetime cannot hold both the minimum period and the buffer, neither applies.
+    /// Returns the time of the next refresh. All times are in milliseconds since the epoch. If the
+    /// remaining lifetime is shorter than the minimum period plus the buffer, neither applies.
     ///
-    /// @param random from 0 to 1
+    /// @param random a random value between 0 and 1
     long refreshMs(long issuedMs, long expiresMs, long nowMs, double random) {
         double share = Math.clamp(windowFactor + windowJitter * random, 0, 1);
         long earliestMs = nowMs + minPeriodMs;

@@ -11,11 +11,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The token with which this node authenticates to others. It is retrieved when it is first needed,
-/// and from then on refreshed in the background. If that fails, the old token is used until it
-/// expires, and the request is retried with exponential backoff.
+/// The token with which this node authenticates to other nodes. It is retrieved on first use, and
+/// then refreshed in the background. If a refresh fails, the old token is used until it expires,
+/// and the request is retried with exponential backoff.
 ///
-/// Threads: any except event loops. A caller waits only if there is no valid token.
+/// Threads: any except event loops. A caller blocks only if there is no valid token.
 final class RefreshingToken {
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(RefreshingToken.class));
@@ -37,7 +37,7 @@ final class RefreshingToken {
 
     private record Token(String text, long expiresMs) {}
 
-    /// @param backoff by `sasl.login.retry.backoff.ms` and its maximum
+    /// @param backoff from `sasl.login.retry.backoff.ms` and its maximum
     /// @param queue runs the refreshes and the retries
     RefreshingToken(
             TokenSource source,

@@ -10,13 +10,13 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Assertions that this node signs itself. The template's claims go before those of the settings,
-/// and what changes with each assertion before both. Source: RFC 7523 section 3; Kafka 4.3.1
-/// LayeredAssertionJwtTemplate.
+/// Creates assertions that this node signs itself. Claims from the template override those from the
+/// settings, and the claims generated for each assertion override both. Source: RFC 7523 section 3;
+/// Kafka 4.3.1 LayeredAssertionJwtTemplate.
 ///
-/// @param claims `sasl.oauthbearer.assertion.claim.*`, by the names in the assertion
+/// @param claims `sasl.oauthbearer.assertion.claim.*`, by claim name
 /// @param template `sasl.oauthbearer.assertion.template.file`: `{"header": {}, "payload": {}}`
-/// @param ids draws the ids of assertions; null where they have none
+/// @param ids generates the `jti` claim; null to omit it
 record SignedAssertion(
         AssertionKey key,
         Map<String, String> claims,
@@ -26,7 +26,7 @@ record SignedAssertion(
         Clock clock)
         implements Assertion {
 
-    /// How long before and after now an assertion is valid.
+    /// The validity period of an assertion, before and after its creation time.
     record Validity(int beforeSeconds, int afterSeconds) {}
 
     SignedAssertion {

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A provider that gives tokens to whoever proves who he is. Source: RFC 6749; Kafka 4.3.1
-/// HttpJwtRetriever, JwtResponseParser.
+/// An OAuth token endpoint, which issues tokens to authenticated clients. Source: RFC 6749; Kafka
+/// 4.3.1 HttpJwtRetriever, JwtResponseParser.
 ///
 /// @param url `sasl.oauthbearer.token.endpoint.url`
-/// @param scope `sasl.oauthbearer.scope`; null for what the provider gives by itself
+/// @param scope `sasl.oauthbearer.scope`; null for the provider's default scope
 record TokenEndpoint(OAuthResource url, Grant grant, @Nullable String scope)
         implements TokenSource {
     private static final List<String> TOKENS = List.of("access_token", "id_token");
@@ -35,7 +35,7 @@ record TokenEndpoint(OAuthResource url, Grant grant, @Nullable String scope)
                 return token.trim();
             }
         }
-        throw new IOException("its answer has no " + TOKENS.getFirst());
+        throw new IOException("the response contains no " + TOKENS.getFirst());
     }
 
     private static String encoded(Map<String, String> form) {

@@ -2,7 +2,7 @@ package dev.odradek.broker.security.sasl.oauth;
 
 import java.io.IOException;
 
-/// A file that somebody else puts tokens into. Source: Kafka 4.3.1 FileJwtRetriever.
+/// A file to which another process writes tokens. Source: Kafka 4.3.1 FileJwtRetriever.
 record TokenFile(OAuthResource file) implements TokenSource {
     @Override
     public String token() throws IOException {

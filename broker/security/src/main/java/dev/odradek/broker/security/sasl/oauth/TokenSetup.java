@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Where the tokens for this node's logins come from, by the settings of one listener. The names of
-/// Kafka's retrievers choose among what is built here. Source: Kafka 4.3.1 DefaultJwtRetriever,
+/// Builds the source of the tokens with which this node authenticates to other nodes, from the
+/// settings of one listener. The class names of Kafka's retrievers select a built-in
+/// implementation. Source: Kafka 4.3.1 DefaultJwtRetriever,
 /// ClientCredentialsRequestFormatterFactory, ConfigOrJaas.
 ///
-/// @param entries their deprecated options stand in for settings that are not there
-/// @param random for ids that nobody can guess
+/// @param entries the JAAS entries, whose deprecated options are the fallback for absent settings
+/// @param random generates unpredictable assertion IDs
 record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator random) {
     private static final Map<String, Setting<@Nullable String>> CLAIMS =
             Map.of(
@@ -35,32 +36,22 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         entries = List.copyOf(entries);
     }
 
-    /// @throws InvalidSettingException when the settings do not say where a token comes from, or a
-    ///   file that they name is of no use
+    /// @throws InvalidSettingException if the settings specify no token source, or name a file that
+    ///   cannot be used
     TokenSource source() {
         String retriever = setup.get(SaslSettings.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS);
         Setting<@Nullable String> urlSetting = SaslSettings.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
         String url = setup.get(urlSetting);
         if (url == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + urlSetting
-                            + ": it says where this node gets the token for its logins at listener "
-                            + setup.listener());
+                    "Missing configuration " + urlSetting + ": this node needs it to obtain the token with which it" + " authenticates to listener " + setup.listener());
         }
         OAuthResource resource = setup.resource(urlSetting.name(), url);
         boolean needsFile = retriever.equals(KafkaClasses.FILE_RETRIEVER);
         boolean allowsFile = needsFile || retriever.equals(KafkaClasses.DEFAULT_RETRIEVER);
         if (resource.isFile() ? !allowsFile : needsFile) {
             throw new InvalidSettingException(
-                    "Invalid value "
-                            + url
-                            + " for configuration "
-                            + urlSetting
-                            + ": "
-                            + retriever
-                            + " needs one that begins with "
-                            + (resource.isFile() ? "https: or http:" : "file:"));
+                    "Invalid value " + url + " for configuration " + urlSetting + ": " + retriever + " requires a URL that starts with " + (resource.isFile() ? "https: or http:" : "file:"));
         }
         if (resource.isFile()) {
             return new TokenFile(resource);
@@ -91,19 +82,13 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
                 trimmed(set == null ? JaasEntry.option(entries, "clientSecret") : set.secret());
         if (id == null || secret == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + (id == null ? idSetting : secretSetting)
-                            + ": the provider at "
-                            + provider
-                            + " gives this node a token for an id and a secret, or for an"
-                            + " assertion, see "
-                            + SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS);
+                    "Missing configuration " + (id == null ? idSetting : secretSetting) + ": the token endpoint " + provider + " requires either a client ID and secret, or an assertion (see " + SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS + ")");
         }
         return new Grant.Secret(new UserPassword(id, secret));
     }
 
-    /// Makes one at once: a key that is of no use shows when the node starts, not in the night when
-    /// its first token ends.
+    /// Creates a first assertion immediately, so that an unusable key is reported at startup rather
+    /// than when a token is needed.
     private Assertion assertion() {
         String ready = text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE);
         Assertion assertion =
@@ -125,11 +110,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         String key = text(keySetting);
         if (key == null) {
             throw new InvalidSettingException(
-                    "Missing configuration "
-                            + keySetting
-                            + ": it signs the assertions for which this node gets the token for its"
-                            + " logins at listener "
-                            + setup.listener());
+                    "Missing configuration " + keySetting + ": this node needs the key to sign the assertions that it" + " exchanges for tokens on listener " + setup.listener());
         }
         var claims = new HashMap<String, String>();
         for (Map.Entry<String, Setting<@Nullable String>> claim : CLAIMS.entrySet()) {
@@ -162,7 +143,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         return OAuthFile.of(setting, path, setup.disk());
     }
 
-    /// The value of the setting, and only where there is none that of the JAAS entry.
+    /// Returns the value of the setting or, only if the setting is absent, of the JAAS option.
     private @Nullable String textOrOption(Setting<@Nullable String> setting, String option) {
         return setup.get(setting) == null
                 ? trimmed(JaasEntry.option(entries, option))
@@ -173,7 +154,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         return trimmed(setup.get(setting));
     }
 
-    /// Null for what is blank.
+    /// Returns the trimmed text, or null if it is null or blank.
     private static @Nullable String trimmed(@Nullable String text) {
         return text == null || text.isBlank() ? null : text.trim();
     }

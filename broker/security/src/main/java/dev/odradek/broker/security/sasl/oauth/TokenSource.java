@@ -2,10 +2,11 @@ package dev.odradek.broker.security.sasl.oauth;
 
 import java.io.IOException;
 
-/// Where this node gets tokens for its own logins. Its text form says so to people. Any thread.
+/// The source of the tokens with which this node authenticates to other nodes. `toString` describes
+/// the source for log messages. Thread-safe.
 interface TokenSource {
-    /// A token in its compact form; it may wait.
+    /// Returns a token in compact serialization. May block.
     ///
-    /// @throws IOException when there is none, with the reason for people
+    /// @throws IOException if no token is available; the message is meant for operators
     String token() throws IOException;
 }

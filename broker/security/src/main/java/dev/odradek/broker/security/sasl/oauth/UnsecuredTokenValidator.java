@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Validates unsigned tokens, which any client can forge, by the `unsecuredValidator*` options of a
-/// JAAS entry. Source: RFC 7519 section 6; Kafka 4.3.1
+/// Validates unsigned tokens, which any client can forge, according to the `unsecuredValidator*`
+/// options of a JAAS entry. Source: RFC 7519 section 6; Kafka 4.3.1
 /// OAuthBearerUnsecuredValidatorCallbackHandler.
 public record UnsecuredTokenValidator(
         String subjectClaim, String scopeClaim, List<String> requiredScopes, int skewMs)

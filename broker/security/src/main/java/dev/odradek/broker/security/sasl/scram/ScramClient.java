@@ -10,26 +10,27 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// SCRAM, as the one who logs in, and who wants the other side to prove that it knows the password,
-/// too. Source: RFC 5802; the messages are those in [ScramServer.Exchange].
+/// The client side of SCRAM, which also verifies that the server knows the credential. Source: RFC
+/// 5802; the messages are shown at [ScramServer.Exchange].
 public final class ScramClient implements ClientMechanism {
     private static final String HEADER = "n,,";
     private static final int NONCE_BYTES = 18;
 
-    /// Nobody asks for more, and a node that does would keep this one busy.
+    /// No real credential uses more iterations, and a server that demanded more could tie up this
+    /// node's CPU.
     private static final int ITERATIONS_MAX = 1_000_000;
 
     private final ScramMechanism mechanism;
     private final UserPassword who;
     private final RandomGenerator random;
 
-    /// The last password that was salted: all nodes of a cluster ask for the same.
+    /// The most recently salted password, cached because all nodes of a cluster use the same salt.
     private volatile @Nullable Salted last;
 
-    @SuppressWarnings("ArrayRecordComponent") // compared by hand
+    @SuppressWarnings("ArrayRecordComponent") // compared explicitly
     private record Salted(byte[] salt, int iterations, byte[] password) {}
 
-    /// @param random nobody can guess what it yields
+    /// @param random must be cryptographically strong
     public ScramClient(ScramMechanism mechanism, UserPassword who, RandomGenerator random) {
         this.mechanism = mechanism;
         this.who = who;
@@ -64,7 +65,7 @@ public final class ScramClient implements ClientMechanism {
         private boolean begun;
         private byte @Nullable [] signature;
 
-        /// @param nonce this side's part of it
+        /// @param nonce the client's part of the nonce
         Conversation(String nonce) {
             this.nonce = nonce;
             this.first =
@@ -90,18 +91,11 @@ public final class ScramClient implements ClientMechanism {
             byte[] salt = ScramText.decoded(server.value(1, 's'));
             int iterations = number(server.value(2, 'i'));
             if (both == null || salt == null || !both.startsWith(nonce) || both.equals(nonce)) {
-                return new Step.GiveUp("its first SCRAM message is no answer to this login");
+                return new Step.GiveUp("the server's first SCRAM message is invalid or does not match the" + " client nonce");
             }
             if (iterations < ScramMechanism.ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
                 return new Step.GiveUp(
-                        "it asks for "
-                                + iterations
-                                + " iterations of "
-                                + mechanism.mechanismName()
-                                + ", allowed are "
-                                + ScramMechanism.ITERATIONS_MIN
-                                + " to "
-                                + ITERATIONS_MAX);
+                        "the server requested " + iterations + " iterations of " + mechanism.mechanismName() + ", but the allowed range is " + ScramMechanism.ITERATIONS_MIN + " to " + ITERATIONS_MAX);
             }
             String last = "c=" + ScramText.encoded(ScramText.bytes(HEADER)) + ",r=" + both;
             byte[] messages = ScramText.bytes(first + "," + server.from(0) + "," + last);
@@ -120,7 +114,7 @@ public final class ScramClient implements ClientMechanism {
             byte[] theirs = ScramText.decoded(server.value(0, 'v'));
             return theirs != null && MessageDigest.isEqual(theirs, signature)
                     ? new Step.Done()
-                    : new Step.GiveUp("it does not know the password of this node's user");
+                    : new Step.GiveUp("invalid SCRAM server signature: the server does not have the" + " credential of this node's user");
         }
 
         private static int number(@Nullable String text) {

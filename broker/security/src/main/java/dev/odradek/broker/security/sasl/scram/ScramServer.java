@@ -12,15 +12,16 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// SCRAM: the cluster keeps what proves a password. Source: RFC 5802; Kafka 4.3.1 ScramSaslServer.
+/// The server side of SCRAM. The cluster stores credentials that verify a password, not the
+/// password itself. Source: RFC 5802; Kafka 4.3.1 ScramSaslServer.
 public final class ScramServer implements ServerMechanism {
     private static final int NONCE_BYTES = 18;
     private static final int DECOY_SALT_BYTES = 16;
 
-    /// Kafka's extension of the first message, for who logs in by a delegation token.
+    /// Kafka's extension of the first message, which selects delegation token authentication.
     static final String BY_TOKEN = "tokenauth=true";
 
-    /// For a cluster that has none.
+    /// The token lookup for a cluster without delegation tokens.
     public static final Tokens NO_TOKENS = (_, _) -> null;
 
     private final ScramMechanism mechanism;
@@ -29,33 +30,34 @@ public final class ScramServer implements ServerMechanism {
     private final String clusterId;
     private final RandomGenerator random;
 
-    /// Who may log in. Any thread.
+    /// Looks up the credentials of users. Thread-safe.
     public interface Users {
-        /// The credential of a user for this mechanism; null when there is none.
+        /// Returns the user's credential for this mechanism, or null if the user has none.
         @Nullable ScramCredential credential(String name);
     }
 
-    /// The delegation tokens by which one may log in instead. Any thread.
+    /// Looks up the delegation tokens with which a client may authenticate instead of a user name.
+    /// Thread-safe.
     public interface Tokens {
-        /// Null when there is no such token any more.
+        /// Returns the account of a token, or null if the token does not exist or has expired.
         ///
-        /// @param salt for its credential
+        /// @param salt the salt for the token's credential
         @Nullable Account account(String tokenId, byte[] salt);
     }
 
-    /// Who somebody is once he has proved to know the password.
+    /// A credential, and the principal of a client that proves knowledge of its password.
     ///
-    /// @param expiresMs when he no longer is, in ms since the epoch, or [Accepted#NEVER]
+    /// @param expiresMs the expiry time in ms since the epoch, or [Accepted#NEVER]
     record Account(ScramCredential credential, Principal principal, long expiresMs) {}
 
-    /// Without delegation tokens.
+    /// Creates a server without delegation tokens.
     public ScramServer(
             ScramMechanism mechanism, Users users, String clusterId, RandomGenerator random) {
         this(mechanism, users, NO_TOKENS, clusterId, random);
     }
 
-    /// @param clusterId nobody knows it before a login
-    /// @param random nobody can guess what it yields
+    /// @param clusterId the key for decoy credentials; unauthenticated clients do not know it
+    /// @param random must be cryptographically strong
     public ScramServer(
             ScramMechanism mechanism,
             Users users,
@@ -76,7 +78,8 @@ public final class ScramServer implements ServerMechanism {
         return new Exchange(ScramText.encoded(nonce));
     }
 
-    /// The credential of a token is made when it is first used.
+    /// Blocks if delegation tokens are enabled, because a token's credential is computed on first
+    /// use.
     @Override
     public boolean blocks() {
         return !tokens.equals(NO_TOKENS);
@@ -95,7 +98,8 @@ public final class ScramServer implements ServerMechanism {
                 ServerExchange.Accepted.NEVER);
     }
 
-    /// Whether a first message has Kafka's extension, which comes last.
+    /// Whether a client's first message has the `tokenauth` extension, which follows the standard
+    /// attributes.
     private static boolean isByToken(ScramText first) {
         for (int i = 4; i < first.size(); i++) {
             if (first.part(i).equalsIgnoreCase(BY_TOKEN)) {
@@ -105,8 +109,9 @@ public final class ScramServer implements ServerMechanism {
         return false;
     }
 
-    /// What is asked of a user who does not exist: the same each time and on each node, and as if
-    /// `kafka-configs.sh` had made it, so that nobody finds out who exists. No password fits.
+    /// Returns a fake credential for an unknown user, to prevent user enumeration. It is the same
+    /// for every attempt and on every node, and looks as if `kafka-configs.sh` had created it. No
+    /// password matches it.
     private ScramCredential decoy(String user) {
         byte[] secret = mechanism.hmac(ScramText.bytes(clusterId), ScramText.bytes(user));
         String salt =
@@ -116,21 +121,23 @@ public final class ScramServer implements ServerMechanism {
                 ScramText.bytes(salt), secret, secret, ScramMechanism.ITERATIONS_MIN);
     }
 
+    /// The messages of one exchange:
+    ///
     /// ```
-    /// client: n,,n=alice,r=<nonce>           server: r=<nonce><ours>,s=<salt>,i=<iterations>
-    /// client: c=biws,r=<nonce><ours>,p=<proof>     server: v=<signature>
+    /// client: n,,n=alice,r=<nonce>               server: r=<nonce><ours>,s=<salt>,i=<iterations>
+    /// client: c=biws,r=<nonce><ours>,p=<proof>   server: v=<signature>
     /// ```
     final class Exchange implements ServerExchange {
         private final String ours;
         private @Nullable Opening opening;
 
-        /// What the first two messages have settled.
+        /// The state that the first two messages establish.
         ///
-        /// @param refusal why a wrong proof is refused, for the log
+        /// @param refusal the reason to log if the proof is wrong
         private record Opening(
                 String refusal, Account account, String nonce, String header, String messages) {}
 
-        /// @param ours this side's part of the nonce
+        /// @param ours the server's part of the nonce
         Exchange(String ours) {
             this.ours = ours;
         }
@@ -150,7 +157,7 @@ public final class ScramServer implements ServerMechanism {
                     || (authorizationId == null && !first.part(1).isEmpty())
                     || user == null
                     || nonce == null) {
-                return vague("the first message is none of SCRAM, or asks for channel binding");
+                return vague("the client's first SCRAM message is invalid or requests channel" + " binding");
             }
             if (authorizationId != null && !authorizationId.equals(saslName)) {
                 String text =
@@ -184,11 +191,11 @@ public final class ScramServer implements ServerMechanism {
             byte[] proof = ScramText.decoded(last.value(last.size() - 1, 'p'));
             byte[] binding = ScramText.decoded(last.value(0, 'c'));
             if (withoutProof == null || proof == null || binding == null) {
-                return vague("the final message is none of SCRAM");
+                return vague("the client's final SCRAM message is invalid");
             }
             if (!Arrays.equals(binding, ScramText.bytes(opened.header()))
                     || !opened.nonce().equals(last.value(1, 'r'))) {
-                return vague("the final message belongs to another login");
+                return vague("the nonce or channel binding in the client's final SCRAM message does" + " not match this exchange");
             }
             byte[] messages = ScramText.bytes(opened.messages() + "," + withoutProof);
             ScramCredential credential = opened.account().credential();
@@ -211,12 +218,8 @@ public final class ScramServer implements ServerMechanism {
 
         private static String refusal(String user, boolean isToken) {
             return isToken
-                    ? "wrong HMAC for delegation token "
-                            + LogText.quoted(user)
-                            + ", or there is no such token any more"
-                    : "wrong password for user "
-                            + LogText.quoted(user)
-                            + ", or the user has no credential for this mechanism";
+                    ? "invalid HMAC for delegation token " + LogText.quoted(user) + ", or the token is unknown or expired"
+                    : "invalid password for user " + LogText.quoted(user) + ", or the user has no credential for this mechanism";
         }
 
         private static Refused vague(String reason) {

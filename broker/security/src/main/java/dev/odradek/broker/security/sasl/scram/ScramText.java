@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A SCRAM message: attributes with names of one letter, separated by commas, such as
-/// `n=alice,r=fyko`. Source: RFC 5802.
+/// A SCRAM message: comma-separated attributes with one-letter names, such as `n=alice,r=fyko`.
+/// Source: RFC 5802.
 final class ScramText {
-    /// More than any message has; what follows is left in one piece.
+    /// More parts than any valid message has. The remainder is not split.
     private static final int PARTS_MAX = 16;
 
     private final String text;
@@ -22,12 +22,13 @@ final class ScramText {
         return parts.length;
     }
 
-    /// The part at `index`; empty when there is none.
+    /// Returns the part at `index`, or an empty string if it does not exist.
     String part(int index) {
         return index < parts.length ? parts[index] : "";
     }
 
-    /// The value of the attribute at `index`; null when another stands there, or it is empty.
+    /// Returns the value of the attribute at `index`, or null if that attribute has another name or
+    /// is empty.
     @Nullable String value(int index, char name) {
         String part = part(index);
         return part.length() > 2 && part.charAt(0) == name && part.charAt(1) == '='
@@ -35,7 +36,7 @@ final class ScramText {
                 : null;
     }
 
-    /// All from the part at `index` on.
+    /// Returns the rest of the message, starting with the part at `index`.
     String from(int index) {
         int at = 0;
         for (int i = 0; i < index; i++) {
@@ -44,13 +45,13 @@ final class ScramText {
         return text.substring(at);
     }
 
-    /// All before the last occurrence of `mark`; null when there is none.
+    /// Returns the text before the last occurrence of `mark`, or null if `mark` does not occur.
     @Nullable String before(String mark) {
         int at = text.lastIndexOf(mark);
         return at < 0 ? null : text.substring(0, at);
     }
 
-    /// The bytes of a value in base64; null when it is something else.
+    /// Decodes a Base64 value. Returns null if the value is null or invalid.
     static byte @Nullable [] decoded(@Nullable String value) {
         try {
             return value == null ? null : Base64.getDecoder().decode(value);
@@ -63,12 +64,12 @@ final class ScramText {
         return Base64.getEncoder().encodeToString(value);
     }
 
-    /// A user's name as an attribute has it: without commas and equals signs.
+    /// Escapes the commas and equals signs of a user name for use in an attribute.
     static String saslName(String user) {
         return user.replace("=", "=3D").replace(",", "=2C");
     }
 
-    /// The user whom [#saslName] names; null when it names none.
+    /// Reverses [#saslName]. Returns null if the name contains an invalid escape.
     static @Nullable String user(String saslName) {
         String user = saslName.replace("=2C", ",");
         return user.replace("=3D", "").contains("=") ? null : user.replace("=3D", "=");

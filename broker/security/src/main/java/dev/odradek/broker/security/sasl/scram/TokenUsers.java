@@ -12,15 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's delegation tokens as SCRAM wants them: the user name is the id, the password the
-/// HMAC in base64. Source: KIP-48; Kafka 4.3.1 DelegationTokenManager, ScramServerCallbackHandler.
+/// Presents the cluster's delegation tokens as SCRAM credentials: the user name is the token ID,
+/// and the password is the Base64-encoded HMAC. Source: KIP-48; Kafka 4.3.1 DelegationTokenManager,
+/// ScramServerCallbackHandler.
 public final class TokenUsers implements ScramServer.Tokens {
     private final ScramMechanism mechanism;
     private final TokenSecret secret;
     private final Supplier<ClusterImage> image;
     private final Clock clock;
 
-    /// By id, since each takes milliseconds to make; no more than there are tokens, and one.
+    /// Credentials by token ID, cached because each takes milliseconds to compute. Holds at most
+    /// one more entry than there are tokens.
     private final Map<String, ScramCredential> credentials = new ConcurrentHashMap<>();
 
     public TokenUsers(
