@@ -15,8 +15,9 @@ import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes in the connections of one listener as the limits allow. When accepting fails, for want of
-/// file descriptors above all, it rests for a second; connections that exist go on.
+/// Accepts the connections of one listener within the connection limits. If accepting fails,
+/// typically for lack of file descriptors, it pauses for one second; existing connections are not
+/// affected.
 final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Acceptor.class);
     private static final long REST_MS = 1000;
@@ -37,7 +38,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private volatile boolean serves;
 
     /// @param loop the event loop of `server`
-    /// @param onEnded told on any thread when a connection of this listener has ended
+    /// @param onEnded called on any thread when a connection of this listener has closed
     Acceptor(
             Channel server,
             TaskQueue loop,
@@ -74,22 +75,24 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         meters.arrivals().tick(clock.nanoTime());
     }
 
-    /// Starts to accept; until then clients wait in the backlog. Any thread.
+    /// Starts accepting connections. Until then, clients wait in the backlog. May be called on any
+    /// thread.
     void accept() {
-        serves = true; // at once, so that nobody who comes from now on is turned away
+        serves = true; // Set immediately, so that no later connection is rejected.
         loop.execute(this::open);
     }
 
-    /// Closes the connections in the backlog, and those to come until [#accept]; does nothing after
-    /// it. Any thread.
+    /// Closes the connections in the backlog, and all new ones until [#accept] is called. Has no
+    /// effect after [#accept]. May be called on any thread.
     void turnAway() {
-        loop.offer(this::open); // refused when the node stops
+        loop.offer(this::open); // The task is dropped during shutdown.
     }
 
-    /// Closes the listener's connections, and those to come until [#accept]. Any thread.
+    /// Closes the listener's connections, and all new ones until [#accept] is called. May be called
+    /// on any thread.
     void suspend() {
         serves = false;
-        // Behind an accept in progress. Refused when the node stops.
+        // The task runs after any accept in progress. It is dropped during shutdown.
         loop.offer(() -> connections.closeAll(listener, "the broker has fenced itself"));
     }
 
@@ -97,15 +100,16 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         gate.lift(ReadGate.Hold.STOPPED);
     }
 
-    /// Looks again whether there is place, if that is what it waits for. Any thread.
+    /// Rechecks the connection limits if the acceptor is waiting for capacity. May be called on any
+    /// thread.
     void onPlace() {
         if (waitsForPlace) {
-            loop.offer(this::review); // refused when the node stops
+            loop.offer(this::review); // The task is dropped during shutdown.
         }
     }
 
     private void review() {
-        waitsForPlace = true; // before the look, so that no place that becomes free is missed
+        waitsForPlace = true; // Set before the check, so that no released capacity is missed.
         long waitMs = admission.hasPlace(listener) ? admission.waitMs(listener) : -1;
         boolean waited = gate.isHeld(ReadGate.Hold.LIMIT);
         if (waitMs == 0) {
@@ -137,7 +141,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         var child = (Channel) message;
         if (!(child.remoteAddress() instanceof InetSocketAddress remote)) {
-            child.unsafe().closeForcibly(); // gone before it was taken in
+            child.unsafe().closeForcibly(); // The client disconnected before it was accepted.
             return;
         }
         if (!serves) {
@@ -153,12 +157,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
                 take(context, child, ip);
             }
             case TOO_MANY_OF_IP -> {
-                refuse(remote, "its address has as many connections as it may");
+                refuse(remote, "its address has reached the maximum number of connections");
                 child.unsafe().closeForcibly();
                 admission.ended(listener, ip);
             }
             case TOO_FAST_OF_IP -> {
-                refuse(remote, "its address opens connections faster than it may");
+                refuse(remote, "its address has exceeded the connection creation rate");
                 meters.arrivals().add(Arrivals.WAITS_OF_IP, 1);
                 meters.arrivals().add(Arrivals.WAIT_OF_IP_MS, REST_MS);
                 loop.schedule(
@@ -175,11 +179,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         failures.warn(() ->
-                "Listener "
-                        + listener.name()
-                        + " cannot accept connections for now ("
-                        + cause.getMessage()
-                        + "); raise the limit of open files if that is the reason");
+                "Error while accepting connections on listener " + listener.name() + ", retrying in " + REST_MS + " ms (" + cause.getMessage() + "); if file descriptors are exhausted, raise the open file limit");
         gate.hold(ReadGate.Hold.FAILED);
         loop.schedule(REST_MS, () -> gate.lift(ReadGate.Hold.FAILED));
     }

@@ -1,15 +1,16 @@
 package dev.odradek.broker.net;
 
-/// What is counted of those who come to a listener.
+/// The counters that a listener keeps for incoming connections.
 public enum Arrivals {
-    /// Connections that were accepted, also those that are refused.
+    /// Accepted connections, including those that are then rejected.
     ACCEPTED,
-    /// How often accepting had to wait to keep within `max.connection.creation.rate`.
+    /// The number of times that accepting was throttled by `max.connection.creation.rate`.
     WAITS,
-    /// How long, in milliseconds.
+    /// The total throttle time of the listener, in milliseconds.
     WAIT_MS,
-    /// Connections that are held and refused, since their address opens them too fast.
+    /// Connections that were delayed and then rejected because their IP address exceeded its
+    /// connection rate.
     WAITS_OF_IP,
-    /// How long they are held, in milliseconds.
+    /// The total delay of these connections, in milliseconds.
     WAIT_OF_IP_MS
 }

@@ -40,7 +40,8 @@ public final class AuthenticationLog {
                 defused(LogText.line(reason)));
     }
 
-    /// A user name must not look like a second entry, which would get another address blocked.
+    /// Prevents a user name from looking like a second log entry, which could get another address
+    /// blocked.
     private static String defused(String reason) {
         return reason.replaceAll("(?i)(authentication) +(with)", "$1_$2");
     }

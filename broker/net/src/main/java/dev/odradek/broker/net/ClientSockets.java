@@ -5,23 +5,24 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 
-/// Options of the sockets on which clients are served. Linux hands on those of the listening
-/// socket, which spares each connection the system calls. TCP_NODELAY is what netty sets by itself.
+/// Sets the socket options of client connections. On Linux, accepted sockets inherit the options of
+/// the listening socket, which saves system calls for each connection. Netty sets TCP_NODELAY
+/// itself.
 final class ClientSockets {
-    // Of Linux, for level SOL_SOCKET.
+    // Linux constants for the SOL_SOCKET level.
     private static final int SOL_SOCKET = 1;
     private static final ChannelOption<Integer> SEND_BUFFER =
             new IntegerUnixChannelOption("SO_SNDBUF", SOL_SOCKET, 7);
     private static final ChannelOption<Integer> KEEP_ALIVE =
             new IntegerUnixChannelOption("SO_KEEPALIVE", SOL_SOCKET, 9);
 
-    /// A connection comes in with its first request, which spares a turn of the event loop; one
-    /// that says nothing comes in after so long.
+    /// The TCP_DEFER_ACCEPT timeout. A connection is accepted together with its first request,
+    /// which saves an event loop iteration; a silent connection is accepted after this time.
     private static final int SILENT_SECONDS = 1;
 
     private ClientSockets() {}
 
-    /// @param isInherited whether `bootstrap` makes sockets of Linux
+    /// @param isInherited whether `bootstrap` creates native Linux sockets, which inherit options
     static void configure(ServerBootstrap bootstrap, NetworkConfig config, boolean isInherited) {
         if (isInherited) {
             bootstrap.option(KEEP_ALIVE, 1);
@@ -38,7 +39,8 @@ final class ClientSockets {
             }
         }
         if (config.receiveBufferBytes() > 0) {
-            // On the listening socket everywhere, so that the window is agreed on at connect.
+            // This is set on the listening socket on all platforms, so that the TCP window is
+            // negotiated during connection setup.
             bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
         }
     }

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.LoggerFactory;
 
-/// Counts the connections that the node closed, by reason, and logs some. Any thread.
+/// Counts the connections that the node closes, by reason, and logs the abnormal ones. Thread-safe.
 final class CloseLog {
     private final RateLimitedLog log;
     private final LongAdder[] counts = new LongAdder[CloseReason.values().length];
@@ -18,15 +18,15 @@ final class CloseLog {
         Arrays.setAll(counts, _ -> new LongAdder());
     }
 
-    /// @param connection how the log names it
+    /// @param connection the connection's name in the log
     void closing(String connection, String listener, CloseReason reason, String detail) {
         counts[reason.ordinal()].increment();
         switch (reason) {
             case IDLE, LOST, SHUTDOWN -> {
-                // All in a day's work.
+                // These are routine and are not logged.
             }
             case AUTHENTICATION -> {
-                // AuthenticationLog has a line for each.
+                // AuthenticationLog has already logged the failure.
             }
             case FRAME_SIZE,
                     MALFORMED,

@@ -12,7 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// One client connection, as the node watches over it.
+/// One client connection, monitored for idleness, stalls and memory use.
 @OwnedBy("the connection's event loop")
 final class Connection {
     private static final long NANOS_PER_MS = 1_000_000;
@@ -51,26 +51,27 @@ final class Connection {
         return channel;
     }
 
-    /// What the client calls itself; any thread.
+    /// Returns the client's software name and version. May be called on any thread.
     ClientSoftware software() {
         return state.software();
     }
 
-    /// The listener it came in through.
+    /// Returns the listener that accepted the connection.
     ListenerBinding listener() {
         return listener;
     }
 
-    /// When a byte last moved, as of the last look; any thread.
+    /// Returns the time of the last read or write, as of the last check. May be called on any
+    /// thread.
     long lastActivityNanos() {
         return lastActivityNanos;
     }
 
-    /// Closes the connection when it is idle for too long, has stopped in the middle of a request,
-    /// or holds scarce memory without reading. It is busy when a byte has moved in the last second,
-    /// or it waits for the broker.
+    /// Closes the connection if it has been idle for too long, has stalled in the middle of a
+    /// request, or holds scarce memory without reading its responses. The connection counts as busy
+    /// if it transferred data in the last second or is waiting for the broker.
     ///
-    /// @param idleMs -1 for no limit
+    /// @param idleMs the maximum idle time; -1 for no limit
     void check(long nowNanos, long idleMs) {
         noteActivity(nowNanos);
         stay.busy(nowNanos - lastActivityNanos < BUSY_NANOS);
@@ -81,29 +82,30 @@ final class Connection {
                 && holdsScarceMemory()) {
             close(
                     CloseReason.MEMORY,
-                    "it read no response for %d s, and other connections need the memory that it holds"
-                            .formatted(UNREAD_SECONDS));
+                    ("the client has not read a response for %d s, and other connections need" + " the memory that it holds").formatted(UNREAD_SECONDS));
         } else if (idleMs >= 0 && nowNanos - lastActivityNanos > idleMs * NANOS_PER_MS) {
             close(CloseReason.IDLE, "idle for " + idleMs + " ms");
         }
     }
 
-    /// Closes the connection at once.
+    /// Closes the connection immediately.
     void close(CloseReason reason, String detail) {
         flow.close(reason, detail);
     }
 
-    /// Takes no more requests, and closes once what was asked is answered.
+    /// Stops reading requests, so that the connection can be closed once the pending responses are
+    /// sent.
     void finish() {
         gate.hold(ReadGate.Hold.STOPPED);
     }
 
-    /// Whether every request is answered and every answer sent.
+    /// Whether every request has completed and every response has been sent.
     boolean isQuiet() {
         return !flow.isWaiting() && flow.isWritten() && unsentBytes() == 0;
     }
 
-    /// A client that does not read is not read either, so its other requests cannot finish.
+    /// Includes partly read requests: a client that does not read its responses is not read from
+    /// either, so these requests cannot complete.
     private boolean holdsScarceMemory() {
         return flow.holdsScarceMemory()
                 || (gate.isHeld(ReadGate.Hold.UNSENT)
@@ -111,7 +113,8 @@ final class Connection {
                         && assembler.isMemoryShort());
     }
 
-    /// Requests behind an unread response wait for the client.
+    /// Whether the connection is waiting for the broker. Requests queued behind an unread response
+    /// are waiting for the client instead.
     private boolean waitsForBroker() {
         return (flow.isWaiting() || gate.isHeld(ReadGate.Hold.MEMORY))
                 && !gate.isHeld(ReadGate.Hold.UNSENT);
@@ -129,7 +132,8 @@ final class Connection {
         unsentBefore = unsent;
     }
 
-    /// What waits for the client to take it, less what is under way: changes when a byte moves.
+    /// Returns the response bytes that have not been written to the socket yet. The value changes
+    /// whenever a write makes progress.
     private long unsentBytes() {
         @Nullable ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         long pending =

@@ -29,25 +29,25 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/// Puts the handlers of a connection together.
+/// Builds the channel pipeline of a connection.
 ///
 /// ```
-/// socket -> RequestFlow (marks a turn of the loop) -> FrameAssembler -> frames -> RequestFlow
-///   whatever they throw -> Failures -> RequestFlow
-/// socket <- AnswerStream <- RequestFlow
+/// socket -> RequestFlow (marks a loop iteration) -> FrameAssembler -> frames -> RequestFlow
+///   any exception from these -> ExceptionHandler -> RequestFlow
+/// socket <- ResponseStream <- RequestFlow
 /// ```
 ///
-/// On a listener that speaks TLS, [TlsClient] puts that next to the socket.
+/// On a TLS listener, [TlsClient] adds the TLS handler next to the socket.
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final ListenerBinding listener;
     private final Shared shared;
 
-    /// What all connections share.
+    /// The dependencies that all connections share.
     ///
-    /// @param loops the queue that each event loop is known as
-    /// @param stays told how long a connection is busy
-    /// @param watches who counts the requests of each event loop
-    /// @param numbers counts connections
+    /// @param loops returns the task queue of an event loop
+    /// @param stays returns the tracker that records how long a connection is busy
+    /// @param watches returns the request metrics recorder of an event loop
+    /// @param numbers the sequence number for connection IDs
     record Shared(
             Clock clock,
             RequestDispatcher dispatcher,
@@ -74,7 +74,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         EventLoop loop = channel.eventLoop();
         LoopChoice.Stay stay = shared.stays().apply(loop);
         channel.closeFuture().addListener(_ -> stay.end());
-        // Gate, assembler and flow know each other, so the first two are given their callbacks.
+        // The gate, assembler and flow refer to each other, so the first two get callbacks that are
+        // resolved later.
         var wired = new Wired();
         FrameBudget.Share share =
                 shared.budget()
@@ -162,7 +163,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException _) {
-            // The loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         }
     }
 
@@ -178,7 +179,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                 : String.valueOf(address);
     }
 
-    /// The last handler: all that those before it throw ends up here.
+    /// The last handler in the pipeline. It receives the exceptions of all earlier handlers.
     private static final class Failures extends ChannelInboundHandlerAdapter {
         private final RequestFlow flow;
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The limits on connections as they are now: from the settings, and from the
-/// `connection_creation_rate` quotas of IP addresses in the cluster's metadata (KIP-612).
+/// Combines the connection limits from the settings with the `connection_creation_rate` quotas of
+/// IP addresses in the cluster metadata (KIP-612).
 @OwnedBy("the metadata queue")
 final class ConnectionQuotas {
     private static final Logger log =
@@ -28,14 +28,14 @@ final class ConnectionQuotas {
     private int rateMax = Integer.MAX_VALUE;
     private Map<InetAddress, Integer> rates = Map.of();
 
-    /// @param network takes the limits whenever they change
-    /// @param settings what the settings say, which the network knows already
+    /// @param network receives the limits whenever they change
+    /// @param settings the initial limits from the settings, which the network has already applied
     ConnectionQuotas(Consumer<ConnectionLimits> network, ConnectionLimits settings) {
         this.network = network;
         this.settings = settings;
     }
 
-    /// The settings have changed.
+    /// Applies a dynamic config update.
     void settings(ConnectionLimits changed) {
         settings = changed;
         tell();
@@ -64,7 +64,7 @@ final class ConnectionQuotas {
         tell();
     }
 
-    /// @return the address; empty for the default of all
+    /// @return the IP address, or an empty string for the default entity
     private static String ipOf(QuotaEntity entity) {
         for (QuotaEntity.Part part : entity.parts()) {
             if (part.type().equals(IP) && part.name() != null) {
@@ -78,8 +78,8 @@ final class ConnectionQuotas {
         try {
             byAddress.put(InetAddress.ofLiteral(name), rate);
         } catch (IllegalArgumentException e) {
-            // Kafka takes the names of hosts as well; looking one up would keep metadata waiting.
-            log.warn("The connection rate of {} is not kept: it is no IP address", name);
+            // Kafka also accepts host names, but a DNS lookup would block the metadata queue.
+            log.warn("Ignoring the connection rate quota for {}: it is not an IP address", name);
         }
     }
 

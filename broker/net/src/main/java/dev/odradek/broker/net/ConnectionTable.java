@@ -11,14 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// All connections there are, by event loop. Any thread may look; a connection is touched on its
-/// own loop.
+/// All open connections, by event loop. Any thread may read the table, but a connection is only
+/// modified on its own event loop.
 final class ConnectionTable {
     private final Clock clock;
     private final long idleMs;
     private final Map<EventLoop, Set<Connection>> byLoop = new ConcurrentHashMap<>();
 
-    /// @param idleMs how long a connection may be idle; -1 for ever
+    /// @param idleMs the maximum idle time of a connection; -1 for no limit
     ConnectionTable(Clock clock, long idleMs) {
         this.clock = clock;
         this.idleMs = idleMs;
@@ -40,12 +40,12 @@ final class ConnectionTable {
         return size;
     }
 
-    /// Shows all connections of an event loop; any thread.
+    /// Visits all connections of an event loop. May be called on any thread.
     void forEach(EventLoop loop, Consumer<Connection> visitor) {
         ofLoop(loop).forEach(visitor);
     }
 
-    /// Looks after the connections of `loop`, on it.
+    /// Runs the periodic check of each connection of `loop`. Must be called on that loop.
     void sweep(EventLoop loop) {
         long now = clock.nanoTime();
         for (Connection connection : ofLoop(loop)) {
@@ -53,8 +53,8 @@ final class ConnectionTable {
         }
     }
 
-    /// Closes the connection on which nothing has moved for longest among those of the listeners
-    /// with this role, privileged ones left out. Any thread.
+    /// Closes the least recently active connection among the non-privileged listeners of a role.
+    /// May be called on any thread.
     void closeLongestIdle(ListenerRole role) {
         Connection longest = null;
         for (Set<Connection> connections : byLoop.values()) {
@@ -74,16 +74,17 @@ final class ConnectionTable {
                     .execute(() ->
                             victim.close(
                                     CloseReason.CONNECTION_LIMIT,
-                                    "max.connections is reached, and another broker comes"));
+                                    "max.connections was reached, and an inter-broker" + " connection takes priority"));
         }
     }
 
-    /// Stops the connections of `loop` from asking more, on it.
+    /// Stops reading requests from the connections of `loop`. Must be called on that loop.
     void finish(EventLoop loop) {
         ofLoop(loop).forEach(Connection::finish);
     }
 
-    /// Whether all connections of `loop` have got their answers, on it.
+    /// Whether all connections of `loop` have sent all their responses. Must be called on that
+    /// loop.
     boolean isQuiet(EventLoop loop) {
         for (Connection connection : ofLoop(loop)) {
             if (!connection.isQuiet()) {
@@ -93,14 +94,15 @@ final class ConnectionTable {
         return true;
     }
 
-    /// Closes the connections of `loop`, on it.
+    /// Closes the connections of `loop`. Must be called on that loop.
     void closeAll(EventLoop loop) {
         for (Connection connection : ofLoop(loop)) {
-            connection.close(CloseReason.SHUTDOWN, "the node stops");
+            connection.close(CloseReason.SHUTDOWN, "the node is shutting down");
         }
     }
 
-    /// Closes the connections of a listener because of a failure of the storage. Any thread.
+    /// Closes the connections of a listener because of a storage failure. May be called on any
+    /// thread.
     void closeAll(ListenerBinding listener, String why) {
         byLoop.forEach((loop, connections) ->
                 loop.execute(() -> {

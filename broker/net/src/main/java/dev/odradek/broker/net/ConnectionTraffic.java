@@ -1,31 +1,31 @@
 package dev.odradek.broker.net;
 
-/// What is counted of the connections of one listener on one event loop.
+/// The counters for the connections of one listener on one event loop.
 public enum ConnectionTraffic {
-    /// Connections that were taken in.
+    /// Connections that were accepted.
     OPENED,
-    /// Connections that have ended.
+    /// Connections that were closed.
     CLOSED,
-    /// Requests that have arrived, logins included.
+    /// Requests received, including authentication requests.
     REQUESTS,
-    /// Their bytes.
+    /// The total size of these requests.
     REQUEST_BYTES,
-    /// Answers that were given to the system.
+    /// Responses written to the socket.
     ANSWERS,
-    /// Their bytes, and those of the longest.
+    /// The total and the maximum size of these responses.
     ANSWER_BYTES,
-    /// Clients that have said who they are: by SASL, or in a TLS handshake where there is no SASL.
+    /// Successful authentications: with SASL, or with a TLS handshake on listeners without SASL.
     LOGINS,
-    /// Those of them who cannot do it again on the same connection.
+    /// Successful authentications of clients that cannot re-authenticate on the same connection.
     LAST_LOGINS,
-    /// Clients that could not.
+    /// Failed authentications.
     FAILED_LOGINS,
-    /// Clients that have done it again on the same connection.
+    /// Successful re-authentications.
     REPEATED_LOGINS,
-    /// How long that took, in milliseconds.
+    /// The time that re-authentications took, in milliseconds.
     REPEATED_LOGIN_MS,
-    /// Clients that could not do it again.
+    /// Failed re-authentications.
     FAILED_REPEATED_LOGINS,
-    /// Connections that were closed since a login had run out.
+    /// Connections that were closed because their session expired.
     EXPIRED
 }

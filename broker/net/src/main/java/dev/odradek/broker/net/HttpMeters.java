@@ -28,7 +28,7 @@ public final class HttpMeters {
         traffic.tick(clock.nanoTime());
     }
 
-    /// For reading only.
+    /// Returns the counters. Callers must not modify them.
     public Tally<ConnectionTraffic> traffic() {
         return traffic;
     }

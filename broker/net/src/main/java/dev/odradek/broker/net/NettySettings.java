@@ -1,28 +1,29 @@
 package dev.odradek.broker.net;
 
-/// What netty and the JDK are told about themselves, most of it so that a start is short. A
-/// property that the command line gives stays.
+/// Sets system properties for Netty and the JDK, mostly to shorten startup. Properties that are set
+/// on the command line are not overridden.
 public final class NettySettings {
     private NettySettings() {}
 
-    /// Before the first class of netty is touched.
+    /// Must be called before any Netty class is loaded.
     public static void apply() {
-        // Its events of the flight recorder take longer to make than the node takes to listen.
+        // Initializing Netty's flight recorder events takes longer than the rest of the time until
+        // the node listens.
         propose("io.netty.jfr.enabled", "false");
-        // Both are parts of channel ids, which nothing here looks at: found by asking every network
-        // interface, and by reflection.
+        // Both are only used in channel IDs, which the node does not need. Netty would query every
+        // network interface and use reflection to determine them.
         propose("io.netty.machineId", "00:00:00:00:00:00:00:01");
         propose("io.netty.processId", "1");
-        // The default allocator is asked for scratch space only; a second kind would be more
-        // classes.
+        // The default allocator is only used for scratch buffers, and a second allocator type would
+        // load more classes.
         propose("io.netty.allocator.type", "pooled");
-        // Chunks of 2 MiB instead of 4: each loop has one from its first connection on, all of it
-        // resident. Frames of a megabyte still fit.
+        // Use chunks of 2 MiB instead of 4 MiB: each event loop keeps one fully resident from its
+        // first connection on. Frames of 1 MiB still fit.
         propose("io.netty.allocator.maxOrder", "8");
-        // One timer that is set when the next deadline changes, in place of a new one for each wait
-        // of a loop.
+        // Use one timer that is re-armed when the next deadline changes, instead of a new timer for
+        // each wait of an event loop.
         propose("io.netty.channel.epoll.epollWaitThreshold", "0");
-        // Of the JDK's TLS: a client has one handshake, as with BoringSSL and in Kafka.
+        // Disable client-initiated renegotiation in the JDK's TLS, as with BoringSSL and in Kafka.
         propose("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 

@@ -3,17 +3,17 @@ package dev.odradek.broker.net;
 import dev.odradek.broker.net.frame.DirectMemory;
 import dev.odradek.broker.net.loop.LoopCounts;
 
-/// What the network side is told when it starts.
+/// The startup configuration of the network layer.
 ///
 /// @param loops the number of event loops by role
-/// @param sendBufferBytes `socket.send.buffer.bytes`; -1 leaves it to the system
-/// @param receiveBufferBytes `socket.receive.buffer.bytes`; -1 leaves it to the system
+/// @param sendBufferBytes `socket.send.buffer.bytes`; -1 for the OS default
+/// @param receiveBufferBytes `socket.receive.buffer.bytes`; -1 for the OS default
 /// @param backlog `socket.listen.backlog.size`
 /// @param requestBytesMax `socket.request.max.bytes`
-/// @param requestMemoryBytes what all requests that arrive or are being answered may hold together;
-///   see `FrameBudget`
+/// @param requestMemoryBytes the total memory for requests that are being received or handled; see
+///   `FrameBudget`
 /// @param idleMs `connections.max.idle.ms`; -1 for no limit
-/// @param nativeTransport whether to use epoll where it is there
+/// @param nativeTransport whether to use epoll where it is available
 public record NetworkConfig(
         LoopCounts loops,
         int sendBufferBytes,
@@ -24,7 +24,7 @@ public record NetworkConfig(
         long idleMs,
         boolean nativeTransport) {
 
-    /// Kafka's defaults, on two processors.
+    /// Returns Kafka's defaults, for a machine with two processors.
     public static NetworkConfig defaults() {
         return new NetworkConfig(
                 new LoopCounts(2, 0),
@@ -37,13 +37,13 @@ public record NetworkConfig(
                 true);
     }
 
-    /// The budget for requests: what `queued.max.request.bytes` says, or half of the direct memory
-    /// that the process may use when it says nothing (-1).
+    /// Returns the memory budget for requests: `queued.max.request.bytes`, or half of the process's
+    /// direct memory limit if it is not set (-1).
     public static long requestMemoryBytes(long queuedMaxRequestBytes) {
         return queuedMaxRequestBytes > 0 ? queuedMaxRequestBytes : DirectMemory.requestBytes();
     }
 
-    /// The same with other event loops.
+    /// Returns a copy with different event loop counts.
     public NetworkConfig withLoops(LoopCounts counts) {
         return new NetworkConfig(
                 counts,
@@ -56,7 +56,7 @@ public record NetworkConfig(
                 nativeTransport);
     }
 
-    /// The same with another byte budget.
+    /// Returns a copy with a different request memory budget.
     public NetworkConfig withRequestMemoryBytes(long bytes) {
         return new NetworkConfig(
                 loops,
@@ -69,7 +69,7 @@ public record NetworkConfig(
                 nativeTransport);
     }
 
-    /// The same with another idle time.
+    /// Returns a copy with a different idle timeout.
     public NetworkConfig withIdleMs(long ms) {
         return new NetworkConfig(
                 loops,
@@ -82,7 +82,8 @@ public record NetworkConfig(
                 nativeTransport);
     }
 
-    /// The same with or without epoll, which is native code: a JVM tells its user about that.
+    /// Returns a copy with epoll enabled or disabled. Epoll uses native code, for which the JVM
+    /// prints a warning.
     public NetworkConfig withNativeTransport(boolean wanted) {
         return new NetworkConfig(
                 loops,

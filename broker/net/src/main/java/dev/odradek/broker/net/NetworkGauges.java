@@ -8,8 +8,8 @@ import dev.odradek.wire.Api;
 import java.util.EnumSet;
 import java.util.stream.IntStream;
 
-/// What the event loops and listeners of a node tell, under the names of Kafka's processors,
-/// acceptors and request handlers. An event loop is all of these.
+/// Registers the metrics of a node's event loops and listeners under the names of Kafka's
+/// processors, acceptors and request handlers. An event loop plays all three roles.
 public final class NetworkGauges {
     private static final String REQUEST_CHANNEL = "kafka.network:type=RequestChannel,name=";
     private static final String REQUEST_MEMORY = "odradek.network:type=RequestMemory,name=";
@@ -19,7 +19,7 @@ public final class NetworkGauges {
 
     private NetworkGauges() {}
 
-    /// Adds nothing for a network that has no sockets.
+    /// Registers the network metrics. Does nothing for a network without sockets.
     public static void add(Metrics metrics, NodeNetwork network, BrokerConfig config) {
         if (!(network instanceof NetworkServer server)) {
             return;
@@ -52,7 +52,7 @@ public final class NetworkGauges {
     private static void addLoops(Metrics metrics, NetworkServer server) {
         NetworkMeters meters = server.meters();
         int loops = meters.loops();
-        // A request waits in the socket until its event loop has time.
+        // There is no request queue: a request waits in the socket until its event loop reads it.
         metrics.gauge(REQUEST_CHANNEL + "RequestQueueSize", () -> 0);
         metrics.gauge(
                 REQUEST_CHANNEL + "ResponseQueueSize",

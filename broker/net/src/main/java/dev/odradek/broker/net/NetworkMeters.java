@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Counts what event loops, listeners and connections do. Each loop counts for itself, and once a
-/// second looks how busy it was.
+/// The counters of event loops, listeners and connections. Each event loop updates its own
+/// counters, and samples its busy time once a second.
 ///
-/// Threads: read by any.
+/// Threads: any thread may read.
 public final class NetworkMeters {
     private final Clock clock;
     private final Pool brokerPool;
@@ -29,16 +29,19 @@ public final class NetworkMeters {
     private final List<OfLoop> loops = new ArrayList<>();
     private final Map<String, OfListener> listeners = new TreeMap<>();
 
-    /// @param traffic of its connections, for each event loop
-    /// @param blocked nanoseconds in which the listener accepted nobody, since a limit was reached
-    /// @param loops numbers of the event loops that serve it
+    /// The counters of one listener.
+    ///
+    /// @param traffic the connection counters, one per event loop
+    /// @param blocked the nanoseconds during which the listener accepted no connections because a
+    ///   limit was reached
+    /// @param loops the indexes of the event loops that serve the listener
     public record OfListener(
             Tally<Arrivals> arrivals,
             Meter blocked,
             List<Tally<ConnectionTraffic>> traffic,
             List<Integer> loops) {}
 
-    /// The event loops that stand for one of Kafka's request handler pools.
+    /// The event loops that correspond to one of Kafka's request handler pools.
     private record Pool(List<Integer> loops, Meter idle) {
         void addIdle(int loop, long idleNanos, long nowNanos) {
             if (loops.contains(loop)) {
@@ -50,7 +53,8 @@ public final class NetworkMeters {
     private static final class OfLoop {
         private final Tally<LoopWork> work;
 
-        // Guarded by the monitor: the control loop accounts for a loop until that starts.
+        // Guarded by the monitor, because the control loop does the accounting for a loop until
+        // that loop starts.
         private long lookedNanos;
         private boolean isStarted;
 
@@ -107,7 +111,7 @@ public final class NetworkMeters {
         return loops.of(role).stream().map(loops::number).toList();
     }
 
-    /// The event loop calls [#tick] from now on. Any thread.
+    /// Records that the event loop calls [#tick] itself from now on. May be called on any thread.
     void start(int loop) {
         loops.get(loop).start();
     }
@@ -137,17 +141,17 @@ public final class NetworkMeters {
         listeners.values().forEach(listener -> listener.traffic().get(loop).tick(nowNanos));
     }
 
-    /// How many event loops there are.
+    /// Returns the number of event loops.
     public int loops() {
         return loops.size();
     }
 
-    /// What an event loop does, by its number.
+    /// Returns the work counters of the event loop with the given index.
     public Tally<LoopWork> work(int loop) {
         return loops.get(loop).work;
     }
 
-    /// The share of its time in which an event loop had nothing to do lately, from 0 to 1.
+    /// Returns the fraction of recent time during which an event loop was idle, from 0 to 1.
     public double idleShare(int loop) {
         Tally<LoopWork> work = work(loop);
         long idleNanos = work.recent(LoopWork.IDLE_NANOS);
@@ -155,18 +159,18 @@ public final class NetworkMeters {
         return nanos == 0 ? 1 : (double) idleNanos / nanos;
     }
 
-    /// The average of [#idleShare] over the client loops; on a node that is only a controller, that
-    /// of the control loop. Loops of other roles would hide an overload.
+    /// Returns the average [#idleShare] of the client loops, or that of the control loop on a
+    /// controller-only node. Including loops of other roles would hide an overload.
     public double idleShare() {
         return mainPool().loops().stream().mapToDouble(this::idleShare).average().orElse(1);
     }
 
-    /// The same as a rate per nanosecond.
+    /// Returns the idle time of the same loops as [#idleShare()], as a rate per nanosecond.
     public Meter idle() {
         return mainPool().idle();
     }
 
-    /// The idle time of the control loop, as a rate per nanosecond.
+    /// Returns the idle time of the control loop, as a rate per nanosecond.
     public Meter controlIdle() {
         return controllerPool.idle();
     }
@@ -175,7 +179,7 @@ public final class NetworkMeters {
         return hasBrokerListener ? brokerPool : controllerPool;
     }
 
-    /// By name.
+    /// Returns the counters of each listener, by name.
     public Map<String, OfListener> listeners() {
         return listeners;
     }
@@ -184,7 +188,7 @@ public final class NetworkMeters {
         return requireNonNull(listeners.get(name));
     }
 
-    /// The time by which rates are told.
+    /// Returns the current time of the clock with which rates are computed.
     public long nanoTime() {
         return clock.nanoTime();
     }

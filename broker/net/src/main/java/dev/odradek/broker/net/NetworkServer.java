@@ -53,9 +53,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The listeners of a node and the connections that came through them.
+/// The listeners of a node and their connections.
 ///
-/// Methods are called by the one who starts and stops the node; others where they say so.
+/// Methods are called by the thread that starts and stops the node, unless documented otherwise.
 public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     private static final int UNSENT_BYTES_LOW = 256 * 1024;
     private static final int UNSENT_BYTES_HIGH = 1024 * 1024;
@@ -128,10 +128,10 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                         config.requestBytesMax());
     }
 
-    /// Binds `listeners`. Connections wait in the backlog until [#serve].
+    /// Binds `listeners`. Connections wait in the backlog until [#serve] is called.
     ///
-    /// @param coldReads waits for disks in place of the event loops
-    /// @throws BindFailedException when one cannot be bound; then none is
+    /// @param coldReads performs blocking disk reads off the event loops
+    /// @throws BindFailedException if a listener cannot be bound, in which case none stays bound
     public static NetworkServer open(
             NetworkConfig config,
             ConnectionLimits limits,
@@ -169,8 +169,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return server;
     }
 
-    /// The addresses that are bound, in the order of the listeners; with port 0 asked for, the port
-    /// that was found.
+    /// Returns the bound addresses, in the order of the listeners. For port 0, the result has the
+    /// port that the system chose.
     public List<BoundListener> bound() {
         return acceptors.stream()
                 .map(acceptor ->
@@ -187,10 +187,10 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                 return each.address().getPort();
             }
         }
-        throw new IllegalArgumentException("no listener " + listener);
+        throw new IllegalArgumentException("Unknown listener " + listener);
     }
 
-    /// A listener and the address it got.
+    /// A listener and its bound address.
     public record BoundListener(ListenerBinding listener, InetSocketAddress address) {}
 
     @Override
@@ -235,7 +235,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return peers.by(tls);
     }
 
-    /// Any thread.
+    /// May be called on any thread.
     @Override
     public int serveHttp(InetSocketAddress address, @Nullable TlsEngines tls, HttpPages pages)
             throws IOException {
@@ -256,20 +256,20 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         slow.limitMs(ms);
     }
 
-    /// Counts of the requests; any thread.
+    /// Returns the request counters. Thread-safe.
     public RequestMeters requests() {
         return requests;
     }
 
-    /// Counts of event loops, listeners and connections; any thread.
+    /// Returns the counters of event loops, listeners and connections. Thread-safe.
     public NetworkMeters meters() {
         return meters;
     }
 
-    /// How many connections there are to a listener on an event loop, by what the clients call
-    /// themselves; any thread.
+    /// Returns the number of connections to a listener on an event loop, by client software.
+    /// Thread-safe.
     ///
-    /// @param loop its number
+    /// @param loop the index of the event loop
     public Map<ClientSoftware, Integer> clients(String listener, int loop) {
         var clients = new HashMap<ClientSoftware, Integer>();
         connections.forEach(
@@ -282,47 +282,48 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return clients;
     }
 
-    /// How many tasks wait for an event loop, most of them answers; any thread.
+    /// Returns the number of tasks queued for an event loop, most of which are responses.
+    /// Thread-safe.
     ///
-    /// @param loop its number
+    /// @param loop the index of the event loop
     public int waitingTasks(int loop) {
         return loops.all().get(loop) instanceof SingleThreadEventExecutor executor
                 ? executor.pendingTasks()
                 : 0;
     }
 
-    /// What all requests together may hold; any thread.
+    /// Returns the total memory that requests may use. Thread-safe.
     public long requestMemoryBytes() {
         return budget.limitBytes();
     }
 
-    /// How many connections there are; any thread.
+    /// Returns the number of open connections. Thread-safe.
     @Override
     public int connectionCount() {
         return connections.size();
     }
 
-    /// How many connections were closed for this reason; any thread.
+    /// Returns the number of connections that were closed for this reason. Thread-safe.
     public long closedCount(CloseReason reason) {
         return closeLog.count(reason);
     }
 
-    /// Bytes that requests hold now; any thread.
+    /// Returns the memory that requests currently use. Thread-safe.
     public long requestMemoryUsedBytes() {
         return budget.usedBytes();
     }
 
-    /// The number of connections that wait for request memory; any thread.
+    /// Returns the number of connections that are waiting for request memory. Thread-safe.
     public int requestMemoryWaitingCount() {
         return budget.waitingCount();
     }
 
-    /// The direct memory that all responses together may use for reading ahead; any thread.
+    /// Returns the total direct memory that responses may use for read-ahead. Thread-safe.
     public long responseMemoryBytes() {
         return responses.limitBytes();
     }
 
-    /// The part of [#responseMemoryBytes] that is in use; any thread.
+    /// Returns the part of [#responseMemoryBytes] that is in use. Thread-safe.
     public long responseMemoryUsedBytes() {
         return responses.usedBytes();
     }
@@ -331,7 +332,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return responses;
     }
 
-    /// Bytes of unsent responses that were moved to the heap; any thread.
+    /// Returns the size of the unsent responses that were moved to the heap. Thread-safe.
     public long parkedResponseBytes() {
         return responses.parked().usedBytes();
     }
@@ -371,7 +372,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                                     InetAddress.getByName(listener.host()), listener.port());
         } catch (UnknownHostException e) {
             throw new BindFailedException(
-                    listener, "the host name has no address; change `listeners`", e);
+                    listener, "the host name could not be resolved; correct `listeners`", e);
         }
         ConnectionAdmission admission = requireNonNull(admissions.get(listener.role()));
         var wired = new @Nullable Acceptor[1];
@@ -423,18 +424,18 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return bootstrap;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // sweeping ends with the loop
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with the loop
     private void startSweeping(EventLoop loop) {
         meters.start(loops.number(loop));
         try {
             loop.scheduleWithFixedDelay(
                     () -> sweep(loop), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
-            // The node is stopping.
+            // The node is shutting down.
         }
     }
 
-    /// Looks after all connections now, as it is otherwise done every second.
+    /// Runs the check of all connections that otherwise runs once a second.
     public void sweep() {
         onEachLoop(this::sweep);
     }
@@ -463,7 +464,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                     task.accept(loop);
                     return true;
                 });
-        Invariant.check(done, "an event loop does not answer");
+        Invariant.check(done, "an event loop did not respond");
     }
 
     private boolean allLoops(Predicate<EventLoop> question) {
@@ -481,7 +482,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return all;
     }
 
-    /// Waits on the control loop's timer: nothing here sleeps by itself.
+    /// Waits for one poll interval, using the control loop's timer instead of sleeping.
     private void pause() {
         var elapsed = new CountDownLatch(1);
         peers.controlLoop().schedule(CLOSE_POLL_MS, elapsed::countDown);

@@ -32,7 +32,7 @@ public final class NodeConnections {
     private final PeerChannels controllers;
 
     /// Binds the listeners. Clients wait in the backlog until
-    /// [dev.odradek.broker.dispatch.ListenerControl#serve].
+    /// [dev.odradek.broker.dispatch.ListenerControl#serve] is called.
     public NodeConnections(
             BrokerConfig config,
             NodeEnvironment environment,
@@ -81,12 +81,13 @@ public final class NodeConnections {
         return brokers;
     }
 
-    /// Channels to the controllers; the same as [#brokers] if both are secured alike.
+    /// Channels to the controllers; the same as [#brokers] if both use the same security settings.
     public PeerChannels controllers() {
         return controllers;
     }
 
-    /// Listeners that apply dynamic settings, on the metadata queue.
+    /// Returns the listeners that apply dynamic config updates. They are called on the metadata
+    /// queue.
     public List<Consumer<BrokerConfig>> settingListeners() {
         return List.of(
                 changed -> quotas.settings(NodeListeners.limits(changed)),
@@ -98,7 +99,7 @@ public final class NodeConnections {
         network.slowAfterMs(current.get(OwnSettings.SLOW_REQUEST_MS));
     }
 
-    /// Applies the connection rate quotas of an image, on the metadata queue.
+    /// Applies the connection rate quotas of a metadata image. Called on the metadata queue.
     public void onImage(ImageDelta delta, ClusterImage image) {
         quotas.onImage(delta, image);
     }
@@ -113,7 +114,7 @@ public final class NodeConnections {
         controllers.close();
     }
 
-    /// Sends the responses that are due, and closes all connections.
+    /// Sends the pending responses, and closes all connections.
     public void closeNetwork() {
         network.close(GRACE_MS);
     }

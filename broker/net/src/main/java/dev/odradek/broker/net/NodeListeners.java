@@ -24,8 +24,8 @@ public final class NodeListeners {
 
     private NodeListeners() {}
 
-    /// The listeners to open. The one between brokers is privileged, unless clients have no other.
-    /// Source: Kafka's ConnectionQuotas.
+    /// Returns the listeners to open. The inter-broker listener is privileged, unless it is the
+    /// only broker listener. Source: Kafka's ConnectionQuotas.
     public static List<ListenerBinding> bindings(BrokerConfig config) {
         boolean apart = config.listeners().boundForBroker().size() > 1;
         List<ListenerBinding> bindings = new ArrayList<>();
@@ -76,7 +76,8 @@ public final class NodeListeners {
                 perListener);
     }
 
-    /// A listener's own limit; none where only the node's is set, which holds anyway.
+    /// Returns a listener's own limit, or no limit if only the node-wide limit is set, which
+    /// applies anyway.
     private static int overridden(BrokerConfig config, String listener, Setting<Integer> setting) {
         int own = config.getForListener(listener, setting);
         return own == config.get(setting) ? Integer.MAX_VALUE : own;
@@ -91,8 +92,7 @@ public final class NodeListeners {
                 }
             } catch (UnknownHostException e) {
                 log.warn(
-                        "max.connections.per.ip.overrides names {}, which has no address: no limit for it",
-                        host);
+                        "Ignoring the max.connections.per.ip.overrides entry for {}: the host" + " name could not be resolved", host);
             }
         });
         return byAddress;

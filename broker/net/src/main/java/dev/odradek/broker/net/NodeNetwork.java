@@ -11,15 +11,17 @@ import dev.odradek.broker.net.listener.ListenerBinding;
 import java.util.List;
 
 /// The network of a node: its listeners, and its connections to other nodes. [NetworkServer] is the
-/// real one. It is also a [TlsPeers] and an [HttpHost], which a simulated network need not be.
+/// production implementation. It is also a [TlsPeers] and an [HttpHost], which a simulated network
+/// need not be.
 public interface NodeNetwork extends ListenerControl, AutoCloseable {
     /// Binds the listeners of a node.
     @FunctionalInterface
     interface Opener {
-        /// Connections wait until [ListenerControl#serve].
+        /// Binds the listeners. Connections wait until [ListenerControl#serve] is called.
         ///
-        /// @param coldReads waits for disks in place of the event loops
-        /// @throws BindFailedException when one cannot be bound; then none is
+        /// @param coldReads performs blocking disk reads off the event loops
+        /// @throws BindFailedException if a listener cannot be bound, in which case none stays
+        ///   bound
         NodeNetwork open(
                 NetworkConfig config,
                 ConnectionLimits limits,
@@ -30,20 +32,21 @@ public interface NodeNetwork extends ListenerControl, AutoCloseable {
                 throws BindFailedException;
     }
 
-    /// Sets other limits on connections; those that exist stay. Any thread.
+    /// Updates the connection limits. Existing connections stay open. May be called on any thread.
     void limits(ConnectionLimits changed);
 
-    /// Logs requests that take longer than `ms`; 0 logs none. Any thread.
+    /// Sets the threshold above which requests are logged as slow; 0 disables the log. May be
+    /// called on any thread.
     void slowAfterMs(long ms);
 
-    /// Plaintext connections to other nodes; they close with the network.
+    /// Returns plaintext connections to other nodes. They are closed with the network.
     Peers peers();
 
     /// Closes without waiting for responses.
     @Override
     void close();
 
-    /// Stops accepting and reading, waits at most `graceMs` until every response is sent, and
-    /// closes everything. Not called on an event loop.
+    /// Stops accepting and reading, waits at most `graceMs` for all responses to be sent, and
+    /// closes everything. Must not be called on an event loop.
     void close(long graceMs);
 }

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// TLS of the listeners that speak it, here and on other nodes. Without such a listener there is
-/// nothing, and no class of TLS is loaded.
+/// TLS for this node's listeners and for its connections to the listeners of other nodes. If no
+/// listener uses TLS, this object is empty and no TLS class is loaded.
 public final class NodeTls implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 1_000;
     private static final long FILES_MS = 1_000;
@@ -35,8 +35,8 @@ public final class NodeTls implements AutoCloseable {
     private final @Nullable TaskQueue certificates;
     private final @Nullable String httpListener;
 
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when nobody could connect
-    ///   to one of the listeners, with one line that says what to do
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if no connection could be
+    ///   established on one of the listeners, with a one-line message that says how to fix it
     NodeTls(BrokerConfig config, NodeEnvironment environment, SecurityPlugins plugins) {
         ListenerPlan plan = config.listeners();
         String brokers = plan.interBroker();
@@ -58,7 +58,8 @@ public final class NodeTls implements AutoCloseable {
             return;
         }
         for (String name : names) {
-            // Of its own, so that many clients at once do not keep brokers waiting elsewhere.
+            // Each listener has its own pool, so that a burst of clients does not delay brokers on
+            // another listener.
             WorkerPool workers =
                     environment
                             .tasks()
@@ -100,12 +101,13 @@ public final class NodeTls implements AutoCloseable {
                         });
     }
 
-    /// The same listeners, those that speak TLS with their engines.
+    /// Returns the same bindings, with TLS engines attached to those that use TLS.
     List<ListenerBinding> by(List<ListenerBinding> bindings) {
         return bindings.stream().map(each -> each.by(engines.get(each.name()))).toList();
     }
 
-    /// Name of the listener whose TLS settings the HTTP port uses; null without HTTPS.
+    /// Returns the name of the listener whose TLS settings the HTTP port uses, or null if HTTPS is
+    /// disabled.
     public static @Nullable String httpListener(BrokerConfig config) {
         String name = config.get(OwnSettings.HTTP_TLS_LISTENER);
         return name == null || config.get(OwnSettings.HTTP_PORT) < 0
@@ -113,12 +115,12 @@ public final class NodeTls implements AutoCloseable {
                 : name.toUpperCase(Locale.ROOT);
     }
 
-    /// The engines of the HTTP port; null without HTTPS.
+    /// Returns the TLS engines of the HTTP port, or null if HTTPS is disabled.
     public @Nullable TlsEngines http() {
         return httpListener == null ? null : engines.get(httpListener);
     }
 
-    /// The way to the listeners of this name on other nodes.
+    /// Returns the connector to the listener with this name on other nodes.
     Peers peers(NodeNetwork network, String listener) {
         TlsEngines tls = engines.get(listener);
         if (tls == null) {
@@ -131,17 +133,17 @@ public final class NodeTls implements AutoCloseable {
                 "Listener " + listener + " uses TLS, which this network does not support");
     }
 
-    /// Refuses settings that a listener would not take over at run time. It reads the files, which
-    /// is worth a moment of the event loop where somebody changes them.
+    /// Validates a dynamic config update for all listeners. This reads the store files on the event
+    /// loop, which is acceptable for such a rare operation.
     ///
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException with one line that says
-    ///   why
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a listener would not
+    ///   apply the update, with a one-line reason
     public void check(BrokerConfig wanted) {
         listeners.forEach(listener -> listener.check(wanted));
         plugged.forEach(own -> own.check(wanted));
     }
 
-    /// Takes over what was changed at run time.
+    /// Applies a dynamic config update.
     void settings(BrokerConfig changed) {
         if (certificates != null) {
             certificates.execute(() -> {

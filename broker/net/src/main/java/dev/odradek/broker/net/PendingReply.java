@@ -11,10 +11,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A request's place in its connection's queue of answers, with the request's frame. The outcome is
-/// set once, on any thread, and brought to the event loop, which does all the rest.
+/// A request's slot in the response queue of its connection, together with the request's frame. The
+/// outcome is set once, on any thread, and handed to the event loop, which does everything else.
 final class PendingReply implements ResponseSlot {
-    /// How a slot ended.
+    /// How a slot was completed.
     sealed interface Outcome {
         record Answered(Answer answer) implements Outcome {}
 
@@ -34,7 +34,7 @@ final class PendingReply implements ResponseSlot {
     private boolean hasStarted;
     private boolean isCharged;
 
-    // What is counted and logged of the request; null until its handler begins.
+    // Request details for metrics and the request log. They are unset until the handler starts.
     private @Nullable RequestContext context;
     private int kind = NO_KIND;
     private int throttledMs;
@@ -42,7 +42,8 @@ final class PendingReply implements ResponseSlot {
     private WaitsFor waitsFor = WaitsFor.OTHERS;
     private @Nullable RequestLog log;
 
-    // When it got how far, on the event loop; the reply comes from any thread.
+    // Timestamps of the request's phases. They are set on the event loop, except that of the
+    // response, which any thread may set.
     private final long receivedNanos;
     private long startedNanos;
     private boolean outlivesHandler;
@@ -50,16 +51,16 @@ final class PendingReply implements ResponseSlot {
     private long repliedNanos;
     private long writtenNanos;
 
-    /// Where the answer ends among those of the connection, as
-    /// [dev.odradek.broker.net.response.AnswerStream#added()] counts.
+    /// The end position of the response in the connection's stream, as counted by
+    /// [dev.odradek.broker.net.response.AnswerStream#added()].
     private long answerEnd;
 
     private long diskNanos;
 
     private @Nullable PendingReply next;
 
-    /// @param receivedNanos when the frame was complete
-    /// @param startedNanos when somebody begins to look at it
+    /// @param receivedNanos when the frame was completely received
+    /// @param startedNanos when processing of the request starts
     PendingReply(RequestFlow flow, ByteBuf frame, long receivedNanos, long startedNanos) {
         this.flow = flow;
         this.frame = frame;
@@ -77,12 +78,12 @@ final class PendingReply implements ResponseSlot {
         log = RequestLog.isOn() ? RequestLog.begin(begun, request) : null;
     }
 
-    /// It starts now, after it has waited for the request before it.
+    /// Records that the request starts now, after waiting for the previous request.
     void startsLate() {
         startedNanos = flow.nanoTime();
     }
 
-    /// Notes that it starts, and returns its frame.
+    /// Marks the request as started, and returns its frame.
     ByteBuf start() {
         hasStarted = true;
         return requireNonNull(frame);
@@ -96,39 +97,39 @@ final class PendingReply implements ResponseSlot {
         return frame != null;
     }
 
-    /// Its size counts against the limits of the connection and the node.
+    /// Marks the request's size as charged against the limits of the connection and the node.
     void charge() {
         isCharged = true;
     }
 
-    /// @return the bytes that counted until now
+    /// @return the number of bytes that were charged until now
     int discharge() {
         int bytes = isCharged ? frameBytes : 0;
         isCharged = false;
         return bytes;
     }
 
-    /// What the handler was told; null until it has begun.
+    /// Returns the context that was passed to the handler, or null if the handler has not started.
     @Nullable RequestContext context() {
         return context;
     }
 
-    /// Its line in the request log; null while nobody wants one.
+    /// Returns the request's entry in the request log, or null if request logging is disabled.
     @Nullable RequestLog log() {
         return log;
     }
 
-    /// Whether a handler got it: nothing else is counted.
+    /// Whether the request reached a handler. Only such requests are counted in metrics.
     boolean hasBegun() {
         return kind != NO_KIND;
     }
 
-    /// As in [RequestKind].
+    /// Returns the request's kind, as defined by [RequestKind].
     int kind() {
         return kind;
     }
 
-    /// Its API key.
+    /// Returns the request's API key.
     int api() {
         return RequestKind.api(kind);
     }
@@ -137,7 +138,7 @@ final class PendingReply implements ResponseSlot {
         return context == null ? 0 : context.apiVersion();
     }
 
-    /// The handler has returned without a reply.
+    /// Records that the handler has returned without a response.
     void outlivesHandler(long nowNanos) {
         outlivesHandler = true;
         handledNanos = nowNanos;
@@ -147,7 +148,7 @@ final class PendingReply implements ResponseSlot {
         return repliedNanos;
     }
 
-    /// The answer is on its way into the channel.
+    /// Records that the response is being written to the channel.
     void written(long nowNanos, long end) {
         writtenNanos = nowNanos;
         answerEnd = end;
@@ -157,7 +158,7 @@ final class PendingReply implements ResponseSlot {
         return answerEnd;
     }
 
-    /// The request whose answer leaves after this one.
+    /// Returns the request whose response is sent after this one.
     @Nullable PendingReply next() {
         return next;
     }
@@ -174,33 +175,33 @@ final class PendingReply implements ResponseSlot {
         return writtenNanos;
     }
 
-    /// How long it waited for its handler.
+    /// Returns the time that the request waited for its handler.
     long queuedNanos() {
         return startedNanos - receivedNanos;
     }
 
-    /// How long the handler worked on the event loop.
+    /// Returns the time that the handler ran on the event loop.
     long localNanos() {
         boolean repliedLater = outlivesHandler && repliedNanos - handledNanos > 0;
         return (repliedLater ? handledNanos : repliedNanos) - startedNanos;
     }
 
-    /// How long it then waited for something else.
+    /// Returns the time between the handler's return and the response.
     long remoteNanos() {
         return outlivesHandler ? Math.max(0, repliedNanos - handledNanos) : 0;
     }
 
-    /// What it may have waited for.
+    /// Returns what this kind of request may wait for.
     WaitsFor waitsFor() {
         return waitsFor;
     }
 
-    /// How long that was no fault.
+    /// Returns the wait time that the client requested, which does not count as slow.
     long meantToWaitNanos() {
         return TimeUnit.MILLISECONDS.toNanos(meantToWaitMs);
     }
 
-    /// How long records of the answer had to be waited for.
+    /// Returns the time spent waiting for the response's records to be read from disk.
     long diskNanos() {
         return diskNanos;
     }
@@ -209,7 +210,7 @@ final class PendingReply implements ResponseSlot {
         diskNanos = nanos;
     }
 
-    /// How long the reply waited to be written.
+    /// Returns the time that the response waited to be written.
     long heldBackNanos() {
         return writtenNanos - repliedNanos;
     }
@@ -222,7 +223,7 @@ final class PendingReply implements ResponseSlot {
         return frameBytes;
     }
 
-    /// How the slot ended; null while it has not. On the event loop.
+    /// Returns the outcome, or null if the slot is not complete. Called on the event loop.
     @Nullable Outcome outcome() {
         return outcome;
     }
@@ -263,7 +264,7 @@ final class PendingReply implements ResponseSlot {
         });
     }
 
-    /// Whether its response is built only after the earlier ones have been written.
+    /// Whether the response is deferred until all earlier responses have been written.
     boolean awaitsTurn() {
         return onNext != null;
     }
@@ -274,8 +275,8 @@ final class PendingReply implements ResponseSlot {
         task.run();
     }
 
-    /// The response is encoded. Its objects take more memory than its bytes, and the client may be
-    /// slow to read it.
+    /// Drops the response once it is encoded. Its objects use more memory than its bytes, and the
+    /// client may be slow to read it.
     void forgetResponse() {
         outcome = NOTHING;
     }

@@ -31,17 +31,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The requests of one connection: starts them in order, holds answers back until those before them
-/// have left, and stops reading while too much waits to be answered or to be sent.
+/// The request pipeline of one connection. Starts requests in order, sends responses in request
+/// order, and stops reading while too many requests are outstanding or too much data is unsent.
 @OwnedBy("the connection's event loop")
 final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSink {
     private static final Logger log = LoggerFactory.getLogger(RequestFlow.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// Requests of one connection that may wait for their answers.
+    /// The maximum number of outstanding requests per connection.
     static final int OUTSTANDING_MAX = 100;
 
-    /// Bytes of requests of one connection that may wait for their answers; one request always may.
+    /// The maximum total size of outstanding requests per connection. A single request is always
+    /// allowed.
     static final long OUTSTANDING_BYTES_MAX = 16L * 1024 * 1024;
 
     /// Requests up to this size are not charged to the budget.
@@ -65,7 +66,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private boolean isResuming;
     private long lastReceivedNanos;
 
-    /// When the login began that is under way; 0 for none.
+    /// The start time of the authentication in progress, or 0 if none is in progress.
     private long loginNanos;
 
     private @Nullable PendingReply starting;
@@ -77,9 +78,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private @Nullable ScheduledFuture<?> throttled;
     private @Nullable ChannelHandlerContext context;
 
-    /// What the flow is made of.
+    /// The dependencies of a flow.
     ///
-    /// @param takesFiles whether the channel can send out of a file
+    /// @param takesFiles whether the channel supports zero-copy transfer from files
     record Parts(
             ConnectionState connection,
             RequestDispatcher dispatcher,
@@ -114,9 +115,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         this.unsent = new UnsentAnswers(watch, answers);
     }
 
-    /// Has the client log in before anything else.
+    /// Requires the client to authenticate before any other request.
     ///
-    /// @param onAdmitted run whenever it has
+    /// @param onAdmitted run after each successful authentication
     void authenticate(Authenticator.Factory authenticators, Runnable onAdmitted) {
         connection.awaitsLogin(true);
         authenticator =
@@ -170,19 +171,19 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Whether the client waits for the node. It does not while the next response waits for the
-    /// client to read.
+    /// Whether the client is waiting for the node. This is false while the next response is waiting
+    /// for the client to read.
     boolean isWaiting() {
         PendingReply first = outstanding.peek();
         return first != null && !first.awaitsTurn();
     }
 
-    /// Whether every answer is in the channel.
+    /// Whether every response has been written to the channel.
     boolean isWritten() {
         return answers.isEmpty();
     }
 
-    /// Bytes of the answer that is being sent which are not in the channel yet.
+    /// Returns the bytes of the current response that have not been written to the channel yet.
     long unwrittenBytes() {
         return answers.leftBytes();
     }
@@ -229,7 +230,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Requests of a client that has left still start: with acks=0 it believes them written.
+    /// Requests from a client that has disconnected are still started, because with acks=0 it
+    /// considers them written.
     private boolean mayStart() {
         return !gate.isHeld(ReadGate.Hold.LOGIN)
                 && (closing
@@ -262,15 +264,15 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// The current request waits for a disk.
+    /// Pauses reading while the current request waits for disk I/O.
     void awaitDisk() {
         if (!closing) {
             gate.hold(ReadGate.Hold.DISK);
         }
     }
 
-    /// A request without a response yet has released its frame. One that does so as it starts has
-    /// made copies, and stays charged for them.
+    /// Called when a request releases its frame before it has a response. A request that does so
+    /// while it is starting has copied the data, and remains charged for the copy.
     void onFrameReleased(PendingReply request) {
         released(request);
         if (!starter.isStarting()) {
@@ -289,8 +291,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         return wasCurrent;
     }
 
-    /// The appends of a request have ended: starts those behind it, and sends what is ready unless
-    /// more appends follow in this turn.
+    /// Called when the appends of a request have finished. Starts the queued requests, and flushes
+    /// ready responses unless more appends follow in this loop iteration.
     private void resume() {
         starter.startWaiting();
         reviewOutstanding();
@@ -304,7 +306,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// The clock is asked only where the frame has waited for others, or for the gate.
+    /// Returns the start time of a request. The clock is only read if the frame has waited for
+    /// other frames or for the gate.
     private long startNanos(long receivedNanos) {
         boolean isFirstOfRead = reading && receivedNanos != lastReceivedNanos;
         lastReceivedNanos = receivedNanos;
@@ -324,8 +327,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         pending.close(reason, detail);
     }
 
-    /// Runs `task` on the connection's loop: at once, or soon. When the loop has ended, runs it
-    /// here: nobody else touches the connection any more.
+    /// Runs `task` on the connection's event loop, immediately if already on it. If the loop has
+    /// shut down, runs the task on the calling thread, because the loop no longer accesses the
+    /// connection.
     void onLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -340,7 +344,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// A slot has ended: sends all answers that nothing stands before any more.
+    /// Called when a slot is completed. Sends all responses that no earlier request holds back.
     void onOutcome(PendingReply ended) {
         discharge(ended);
         if (released(ended) && !starter.isStarting()) {
@@ -356,7 +360,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private void deliverReady() {
         PendingReply first = outstanding.peek();
         if (first != null && first.outcome() != null) {
-            // A reply that its handler gave at once, and that is the next to leave, did not wait.
+            // A response that the handler produced synchronously, and that is first in the queue,
+            // has not waited.
             boolean isFresh = first.equals(starting);
             long nowNanos = isFresh ? first.repliedNanos() : nanoTime();
             while (first != null && first.outcome() != null) {
@@ -372,7 +377,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         beginNextResponse();
     }
 
-    /// Lets a large response be built if it is the next one and the channel has room for it.
+    /// Lets a deferred large response be built if it is next and the channel has room for it.
     void beginNextResponse() {
         PendingReply first = outstanding.peek();
         if (first != null
@@ -390,7 +395,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Reads nothing for so long. Of several such times the one that ends last counts.
+    /// Stops reading for the given time. If throttle periods overlap, the one that ends last
+    /// applies.
     void throttle(int timeMs) {
         ScheduledFuture<?> before = throttled;
         if (closing || (before != null && before.getDelay(TimeUnit.MILLISECONDS) >= timeMs)) {
@@ -409,7 +415,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Closes the connection at once; answers that wait are not sent.
+    /// Closes the connection immediately, discarding unsent responses.
     void close(CloseReason reason, String detail) {
         ChannelHandlerContext here = context;
         if (here == null || !here.channel().isOpen()) {
@@ -457,13 +463,13 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         here.fireChannelInactive();
     }
 
-    /// Something was thrown on the way in, or a write failed: ends the connection.
+    /// Closes the connection after an exception in the inbound pipeline or a failed write.
     void failed(Throwable cause) {
         if (cause instanceof IOException) {
             log.debug("Connection {} failed: {}", connection, cause.toString());
             close(CloseReason.LOST, cause.toString());
         } else if (cause instanceof OutOfMemoryError) {
-            close(CloseReason.MEMORY, "no memory for a request: " + cause.getMessage());
+            close(CloseReason.MEMORY, "out of memory while receiving a request: " + cause.getMessage());
         } else {
             bugs.report("serving connection ", connection.toString(), cause);
             close(CloseReason.BUG, cause.toString());
@@ -496,13 +502,14 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             traffic.add(ConnectionTraffic.ANSWERS, 1);
             traffic.peak(ConnectionTraffic.ANSWER_BYTES, answer.sizeBytes());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            // Left out, it would make every later answer look like the one to an earlier request.
+            // If this response were skipped, the client would match every later response to the
+            // wrong request.
             unwritable(e);
         }
         pump(here);
     }
 
-    /// Writes what can be written of the answers that wait.
+    /// Writes as much of the queued responses as the channel accepts.
     private void pump(ChannelHandlerContext here) {
         try {
             answers.pump(here, this::onReady);
@@ -520,7 +527,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         scheduleFlush(here);
     }
 
-    /// The wait for a disk or for the socket has ended.
+    /// Called when a wait for disk I/O or for the socket has ended.
     private void onReady(@Nullable IOException failure) {
         ChannelHandlerContext here = context;
         if (failure != null) {
@@ -531,15 +538,15 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     }
 
     private void unreadable(IOException cause) {
-        close(CloseReason.STORAGE, "records could not be read: " + cause.getMessage());
+        close(CloseReason.STORAGE, "failed to read records: " + cause.getMessage());
     }
 
     private void unwritable(Throwable cause) {
         if (cause instanceof OutOfMemoryError) {
-            close(CloseReason.MEMORY, "no memory for an answer: " + cause.getMessage());
+            close(CloseReason.MEMORY, "out of memory while writing a response: " + cause.getMessage());
         } else {
             bugs.report("writing a response to ", connection.toString(), cause);
-            close(CloseReason.BUG, "an answer could not be written");
+            close(CloseReason.BUG, "failed to write a response");
         }
     }
 
@@ -561,7 +568,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             if (reason == CloseReason.SESSION_OVER) {
                 traffic.add(ConnectionTraffic.EXPIRED, 1);
             } else if (reason == CloseReason.AUTHENTICATION
-                    // As in Kafka; typically a TLS client on a SASL_PLAINTEXT listener.
+                    // Kafka also counts this as a failed authentication. It is typically a TLS
+                    // client on a SASL_PLAINTEXT listener.
                     || (reason == CloseReason.FRAME_SIZE && connection.awaitsLogin())) {
                 reportFailedAuthentication(detail);
             }
@@ -573,7 +581,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// One flush for all answers of a turn of the loop.
+    /// Schedules a single flush for all responses of one event loop iteration.
     private void scheduleFlush(ChannelHandlerContext here) {
         needsFlush = true;
         if (reading || isResuming || flushScheduled) {
@@ -586,7 +594,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         });
     }
 
-    /// Not after a read that brought no answer: TLS works for a flush of nothing, too.
+    /// Flushes only if something was written, because with TLS even an empty flush has a cost.
     private void flush(ChannelHandlerContext here) {
         if (needsFlush) {
             needsFlush = false;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// What the requests of a node tell, under the names of Kafka's class `RequestMetrics`.
+/// Registers a node's request metrics under the names of Kafka's `RequestMetrics`.
 public final class RequestGauges {
     private static final String TYPE = "kafka.network:type=RequestMetrics,name=";
     private static final double AS_IT_IS = 1;
@@ -19,7 +19,7 @@ public final class RequestGauges {
 
     private RequestGauges() {}
 
-    /// @param listeners the sorts of listeners that the node has
+    /// @param listeners the listener types that the node has
     public static void add(Metrics metrics, RequestMeters requests, Set<Api.Listener> listeners) {
         List<Seen> kinds = requests.all(listeners);
         for (Value value : Value.values()) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The kinds of requests that Kafka's metrics tell apart, each a small number: that of its API, or
-/// one above all these for a part of an API's requests. Source: Kafka class RequestMetrics.
+/// The request kinds that Kafka's metrics distinguish, as small integers: the API key, or a number
+/// above all API keys for a subset of an API's requests. Source: Kafka class RequestMetrics.
 final class RequestKind {
     private static final int APIS =
             Arrays.stream(ApiKey.values()).mapToInt(ApiKey::id).max().orElse(0) + 1;
@@ -31,13 +31,13 @@ final class RequestKind {
                     "AddPartitionsToTxnVerification",
                     "ListClientMetricsResources");
 
-    /// Since this version a client asks with the version before it, and brokers for several
-    /// transactions.
+    /// The first AddPartitionsToTxn version that brokers send, with several transactions per
+    /// request. Clients use earlier versions.
     private static final int ADD_PARTITIONS_OF_BROKERS = 4;
 
     private RequestKind() {}
 
-    /// The kind of a request.
+    /// Returns the kind of a request.
     static int of(short key, short version, Message request) {
         if (request instanceof FetchRequest fetch) {
             return fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0
@@ -53,12 +53,13 @@ final class RequestKind {
         return key == ApiKey.LIST_CONFIG_RESOURCES.id() && version == 0 ? LIST_CLIENT_METRICS : key;
     }
 
-    /// The kind whose errors it counts for.
+    /// Returns the kind under which the errors of `kind` are counted.
     static int api(int kind) {
         return kind == VERIFICATION ? ApiKey.ADD_PARTITIONS_TO_TXN.id() : whole(kind);
     }
 
-    /// The kind that it counts for as well; itself where there is no other.
+    /// Returns the enclosing kind under which `kind` is also counted, or `kind` itself if there is
+    /// no such kind.
     static int whole(int kind) {
         if (kind < APIS || kind == VERIFICATION) {
             return kind;
@@ -66,7 +67,7 @@ final class RequestKind {
         return kind == LIST_CLIENT_METRICS ? ApiKey.LIST_CONFIG_RESOURCES.id() : ApiKey.FETCH.id();
     }
 
-    /// The kinds that add up to one.
+    /// Returns the kinds whose sum makes up `kind`.
     static List<Integer> parts(int kind) {
         var parts = new ArrayList<Integer>(List.of(kind));
         for (int part = APIS; part < COUNT; part++) {
@@ -77,7 +78,7 @@ final class RequestKind {
         return parts;
     }
 
-    /// All that come in through such listeners.
+    /// Returns all kinds that the given listener types serve.
     static List<Integer> all(Set<Api.Listener> listeners) {
         var kinds = new ArrayList<Integer>();
         for (ApiKey key : ApiKey.values()) {
@@ -86,12 +87,12 @@ final class RequestKind {
             }
         }
         for (int part = APIS; part < COUNT; part++) {
-            kinds.add(part); // Kafka has these everywhere
+            kinds.add(part); // Kafka registers these kinds on every node.
         }
         return kinds;
     }
 
-    /// What Kafka's metrics call it, such as `ListOffsets`.
+    /// Returns the name of a kind in Kafka's metrics, such as `ListOffsets`.
     static String name(int kind) {
         ApiKey key = ApiKey.of(kind);
         if (key == null) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request on its way into Kafka's request log: a line of JSON when it has ended, if the log is
-/// at DEBUG. Passwords and other secrets are left out.
+/// An entry of Kafka's request log. One line of JSON is written when the request completes, if the
+/// logger is at DEBUG. Passwords and other secrets are omitted.
 final class RequestLog {
     private static final Logger log = LoggerFactory.getLogger(LogNames.REQUESTS);
     private static final double MICROS_IN_MS = 1000;
@@ -38,9 +38,10 @@ final class RequestLog {
         return log.isDebugEnabled();
     }
 
-    /// Notes a request before its handler changes it.
+    /// Captures a request before its handler modifies it.
     ///
-    /// @return null for an envelope: the request within has a line, where nothing is in the clear
+    /// @return null for an Envelope request, because the embedded request gets its own line with
+    ///   secrets masked
     static @Nullable RequestLog begin(RequestContext context, Message request) {
         if (request instanceof EnvelopeRequest) {
             return null;
@@ -53,9 +54,9 @@ final class RequestLog {
         return new RequestLog(context, json.toString());
     }
 
-    /// Replaces the values of settings that nobody may see.
+    /// Masks the values of sensitive configs.
     ///
-    /// @param restore gets what puts them back
+    /// @param restore receives the actions that restore the values
     private static void hide(Message request, List<Runnable> restore) {
         if (request instanceof AlterConfigsRequest alter) {
             for (var resource : alter.resources()) {
@@ -123,7 +124,7 @@ final class RequestLog {
         return connection.hasLoggedIn() ? "SASL_" + transport : transport;
     }
 
-    /// To the microsecond, as Kafka does.
+    /// Converts to milliseconds with microsecond precision, as Kafka does.
     private static double ms(long nanos) {
         return TimeUnit.NANOSECONDS.toMicros(nanos) / MICROS_IN_MS;
     }

@@ -15,44 +15,45 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the requests that a node has answered, by [RequestKind]: how many, with which errors, how
-/// large, and where their time went.
+/// The metrics of completed requests, by [RequestKind]: rates, errors, sizes, and the time spent in
+/// each phase.
 ///
 /// ```
-///   received -> handler begins -> handler returns -> reply is there -> in the channel -> sent
+///   received -> handler starts -> handler returns -> response ready -> in the channel -> sent
 ///      REQUEST_QUEUE     LOCAL_TIME        REMOTE_TIME     RESPONSE_QUEUE   RESPONSE_SEND
 /// ```
 ///
-/// What a kind needs is made with its first request. Each event loop counts times and sizes for
-/// itself; whoever reads adds them up.
+/// The metrics of a kind are allocated with its first request. Each event loop records times and
+/// sizes separately, and readers add them up.
 ///
 /// Threads: any.
 public final class RequestMeters {
-    /// What is known of each request besides its errors. Times are in microseconds.
+    /// The values recorded for each request, besides its errors. Times are in microseconds.
     public enum Value {
-        /// Of the frame, without its length.
+        /// The size of the frame, excluding its length prefix.
         REQUEST_BYTES,
-        /// A request that has arrived waits for those before it, and for the connection to be read
-        /// again.
+        /// The time that a received request waits for earlier requests, and for reading to resume
+        /// on the connection.
         REQUEST_QUEUE_TIME,
-        /// The handler works on the event loop.
+        /// The time that the handler runs on the event loop.
         LOCAL_TIME,
-        /// The request waits for something else: replicas, records, a disk, a coordinator, the
+        /// The time that the request waits for replicas, records, a disk, a coordinator or the
         /// controller.
         REMOTE_TIME,
-        /// The client is held back by a quota. No part of the total: the answer leaves at once.
+        /// The time for which a quota throttles the client. Not part of the total, because the
+        /// response is sent immediately.
         THROTTLE_TIME,
-        /// The answer waits for the event loop, and for the answers before it.
+        /// The time that the response waits for the event loop and for earlier responses.
         RESPONSE_QUEUE_TIME,
-        /// The client takes the answer.
+        /// The time that it takes to send the response to the client.
         RESPONSE_SEND_TIME,
-        /// From the last byte of the request to that of the answer.
+        /// The time from the last byte of the request to the last byte of the response.
         TOTAL_TIME;
 
         private static final int COUNT = values().length;
     }
 
-    /// More than any API has.
+    /// Greater than the number of versions of any API.
     private static final int VERSIONS_MAX = 32;
 
     private static final ErrorCode[] ERRORS = ErrorCode.values();
@@ -62,19 +63,19 @@ public final class RequestMeters {
     private final AtomicReferenceArray<@Nullable OfKind> kinds =
             new AtomicReferenceArray<>(RequestKind.COUNT);
 
-    /// That of every kind of which there was no request: the most.
+    /// The empty histogram shared by all kinds that have had no request, which is most of them.
     private final Histogram nothing;
 
-    /// @param loops how many event loops count
+    /// @param loops the number of event loops
     RequestMeters(Clock clock, int loops) {
         this.clock = clock;
         this.loops = loops;
         this.nothing = new Histogram(clock, 1);
     }
 
-    /// Counts a request that has ended.
+    /// Records a completed request.
     ///
-    /// @param loop number of the event loop that calls
+    /// @param loop the index of the calling event loop
     void count(PendingReply done, int loop, long nowNanos) {
         int kind = done.kind();
         OfKind own = of(kind);
@@ -86,7 +87,7 @@ public final class RequestMeters {
         }
     }
 
-    /// Counts the errors in an answer, which is encoded.
+    /// Counts the errors in a response that has been encoded.
     void countErrors(int kind, Answer answer, long nowNanos) {
         OfKind api = of(RequestKind.api(kind));
         if (answer.successes() > 0) {
@@ -100,7 +101,7 @@ public final class RequestMeters {
         }
     }
 
-    /// Requests of one kind, as somebody who reads sees them.
+    /// A read-only view of the metrics of one request kind.
     public final class Seen {
         private final int kind;
         private final List<Integer> parts;
@@ -112,7 +113,7 @@ public final class RequestMeters {
             this.name = RequestKind.name(kind);
         }
 
-        /// What Kafka's metrics call them.
+        /// Returns the name of the kind in Kafka's metrics.
         public String name() {
             return name;
         }
@@ -140,12 +141,12 @@ public final class RequestMeters {
             return false;
         }
 
-        /// Shows how many there are of each version.
+        /// Visits the request meter of each version.
         public void requests(BiConsumer<Integer, Meter> visitor) {
             ifThere(kind, there -> visit(there.requests, visitor));
         }
 
-        /// Shows how many errors the answers had.
+        /// Visits the meter of each error code that responses have contained.
         public void errors(BiConsumer<ErrorCode, Meter> visitor) {
             ifThere(
                     kind,
@@ -153,7 +154,8 @@ public final class RequestMeters {
         }
     }
 
-    /// All kinds that come in through such listeners, whether there were any or not.
+    /// Returns all kinds that the given listener types serve, including those that have had no
+    /// request.
     public List<Seen> all(Set<Api.Listener> listeners) {
         return RequestKind.all(listeners).stream().map(Seen::new).toList();
     }
@@ -235,7 +237,7 @@ public final class RequestMeters {
         }
     }
 
-    /// What one event loop has counted. Its monitor is free but when somebody reads.
+    /// The values recorded by one event loop. Its monitor is only contended while metrics are read.
     private static final class OfLoop {
         private final Spread[] values = new Spread[Value.COUNT];
 

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the requests of one connection in order, each after the one before has released its
-/// frame. Most handlers do so at once; Produce does when its appends have ended.
+/// Starts the requests of one connection in order, each after the previous one has released its
+/// frame. Most handlers release it immediately; Produce does so when its appends have finished.
 @OwnedBy("the connection's event loop")
 final class RequestStarter {
     private final BooleanSupplier mayStart;
@@ -16,8 +16,8 @@ final class RequestStarter {
     private @Nullable PendingReply current;
     private boolean isStarting;
 
-    /// @param mayStart whether a request that had to wait may start now; when that changes, the
-    ///   caller runs [#startWaiting]
+    /// @param mayStart whether a queued request may start now; when that changes, the caller must
+    ///   call [#startWaiting]
     RequestStarter(BooleanSupplier mayStart, Consumer<PendingReply> start) {
         this.mayStart = mayStart;
         this.start = start;
@@ -36,14 +36,14 @@ final class RequestStarter {
         return current == null && waiting.isEmpty();
     }
 
-    /// Whether a handler is running, further up on the stack.
+    /// Whether a handler is running further up the call stack.
     boolean isStarting() {
         return isStarting;
     }
 
-    /// The request has released its frame; call [#startWaiting] next.
+    /// Records that the request has released its frame. Call [#startWaiting] next.
     ///
-    /// @return whether the others were waiting for it
+    /// @return whether the other requests were waiting for it
     boolean released(PendingReply request) {
         boolean wasCurrent = request.equals(current);
         if (wasCurrent) {
@@ -60,7 +60,7 @@ final class RequestStarter {
         }
     }
 
-    /// Ends the requests that have not started, without a response.
+    /// Completes the requests that have not started, without a response.
     void dropWaiting() {
         for (PendingReply next = waiting.poll(); next != null; next = waiting.poll()) {
             next.nothing();

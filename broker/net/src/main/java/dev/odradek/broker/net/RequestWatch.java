@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.net.loop.LoopWork;
 
-/// Sees how the requests of one event loop end, and has them counted and logged.
+/// Records the completed requests of one event loop in the metrics and logs.
 @OwnedBy("the event loop")
 final class RequestWatch {
     private final Clock clock;
@@ -16,7 +16,7 @@ final class RequestWatch {
     private final Tally<LoopWork> work;
     private final int loop;
 
-    /// @param loop its number, from 0
+    /// @param loop the index of the event loop, starting at 0
     RequestWatch(
             Clock clock, RequestMeters meters, SlowRequests slow, Tally<LoopWork> work, int loop) {
         this.clock = clock;
@@ -30,17 +30,17 @@ final class RequestWatch {
         return clock.nanoTime();
     }
 
-    /// The number of the event loop.
+    /// Returns the index of the event loop.
     int loop() {
         return loop;
     }
 
-    /// A connection has been read.
+    /// Records that a read cycle of a connection has completed.
     void turned() {
         work.add(LoopWork.TURNS, 1);
     }
 
-    /// The answer is encoded, and on its way into the channel.
+    /// Records that the response is encoded and is being written to the channel.
     void answered(PendingReply request, Answer answer) {
         if (request.hasBegun()) {
             meters.countErrors(request.kind(), answer.innermost(), request.writtenNanos());
@@ -51,11 +51,11 @@ final class RequestWatch {
         }
     }
 
-    /// The client has its answer, or gets none.
+    /// Records that the response has been sent, or that the request completed without one.
     void ended(PendingReply request, long nowNanos) {
         RequestContext context = request.context();
         if (context == null) {
-            return; // no request that a handler has seen
+            return; // The request never reached a handler.
         }
         meters.count(request, loop, nowNanos);
         slow.check(request, context, nowNanos);

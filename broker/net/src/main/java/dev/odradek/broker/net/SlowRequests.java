@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/// Logs requests that took longer than they should, with where the time went: a few of each API in
-/// a minute, then only how many there were. The time in which a request is meant to wait does not
-/// count.
+/// Logs slow requests with a breakdown of their time: a few per API and minute, then only their
+/// number. Wait time that the client requested does not count.
 ///
 /// Threads: any.
 final class SlowRequests {
@@ -24,7 +23,7 @@ final class SlowRequests {
         log = ConnectionLogs.limited(LoggerFactory.getLogger(LogNames.REQUESTS), clock);
     }
 
-    /// @param ms 0 to log none
+    /// @param ms the threshold; 0 disables the log
     void limitMs(long ms) {
         limitNanos = TimeUnit.MILLISECONDS.toNanos(ms);
     }
@@ -45,32 +44,20 @@ final class SlowRequests {
         long sendNanos = nowNanos - done.writtenNanos();
         long diskNanos = Math.min(sendNanos, done.diskNanos());
         var parts = new ArrayList<String>();
-        add(parts, done.queuedNanos(), "until its turn came");
-        add(parts, done.localNanos(), "at work");
+        add(parts, done.queuedNanos(), "in the request queue");
+        add(parts, done.localNanos(), "in the handler");
         add(parts, done.remoteNanos(), done.waitsFor().words());
-        add(parts, done.heldBackNanos(), "until the answer's turn came");
-        add(parts, diskNanos, "for records to come from the disk");
-        add(parts, sendNanos - diskNanos, "until the client had taken the answer");
+        add(parts, done.heldBackNanos(), "in the response queue");
+        add(parts, diskNanos, "reading records from disk");
+        add(parts, sendNanos - diskNanos, "sending the response");
         String quota =
                 done.throttledMs() == 0
                         ? ""
-                        : "; its quota then holds the client back for "
-                                + done.throttledMs()
-                                + " ms";
+                        : "; the client is then throttled for " + done.throttledMs() + " ms";
         log.warn(
                 key,
                 () ->
-                        "Slow request: %s v%d of client %s (%s, connection %s, listener %s) took %d ms: %s%s"
-                                .formatted(
-                                        key,
-                                        context.apiVersion(),
-                                        LogText.quoted(context.clientId()),
-                                        LogText.line(context.principal().toString()),
-                                        context.connection(),
-                                        context.listener(),
-                                        ms(nowNanos - done.receivedNanos()),
-                                        String.join(", ", parts),
-                                        quota));
+                        ("Slow request: %s v%d from client %s (%s, connection %s, listener %s)" + " took %d ms: %s%s").formatted(key, context.apiVersion(), LogText.quoted(context.clientId()), LogText.line(context.principal().toString()), context.connection(), context.listener(), ms(nowNanos - done.receivedNanos()), String.join(", ", parts), quota));
     }
 
     private static void add(List<String> parts, long nanos, String what) {

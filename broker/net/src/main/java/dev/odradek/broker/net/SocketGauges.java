@@ -8,21 +8,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What connections tell, under the names of Kafka's `socket-server-metrics`. Kafka's class for
-/// them was written for clients: what it calls requests are the frames that were sent, which a
-/// broker's answers are, and responses are those that came.
+/// Registers connection metrics under the names of Kafka's `socket-server-metrics`. Kafka defines
+/// these names from a client's point of view: "requests" are outgoing frames, which on a broker are
+/// responses, and "responses" are incoming frames.
 final class SocketGauges {
     private static final String TYPE = "kafka.server:type=socket-server-metrics";
 
     private SocketGauges() {}
 
-    /// A listener has an MBean for each event loop that serves it.
+    /// Registers the metrics. A listener has an MBean for each event loop that serves it.
     ///
-    /// @param networkThreads MBeans with lower numbers exist for every listener, as in Kafka
+    /// @param networkThreads MBeans with an index below this number exist for every listener, as in
+    ///   Kafka
     static void add(Metrics metrics, NetworkServer server, int networkThreads) {
         NetworkMeters meters = server.meters();
         var node = new LinkedHashMap<String, Supplier<?>>();
-        // A request that finds no memory waits without any event loop.
+        // These are always 0, because a request that waits for memory does not block an event loop.
         node.put("MemoryPoolDepletedTimeTotal", () -> 0.0);
         node.put("MemoryPoolAvgDepletedPercent", () -> 0.0);
         node.put(
@@ -65,8 +66,8 @@ final class SocketGauges {
                 });
     }
 
-    /// The HTTP port appears as one more listener, so that existing alerts cover it. Names of real
-    /// listeners are in upper case.
+    /// Registers the HTTP port as an additional listener named `http`, so that existing alerts
+    /// cover it. The names of real listeners are upper case, so they cannot clash.
     static void addHttp(Metrics metrics, NetworkMeters meters, HttpMeters http) {
         var values = new LinkedHashMap<String, Supplier<?>>();
         meter(
@@ -166,7 +167,7 @@ final class SocketGauges {
         return new Metric.Group(values);
     }
 
-    /// How busy the event loop is, with all listeners.
+    /// Adds the utilization of the event loop, across all listeners.
     private static void addLoop(
             Map<String, Supplier<?>> values, NetworkMeters meters, Tally<LoopWork> work) {
         meter(values, "select", meters, work, LoopWork.TURNS);
@@ -195,7 +196,7 @@ final class SocketGauges {
         values.put(name + "-total", () -> (double) tally.total(counter));
     }
 
-    /// Of the last half minute; no number where there was nothing, as in Kafka.
+    /// Returns the average over the last 30 seconds, or NaN if there were no samples, as in Kafka.
     private static <C extends Enum<C>> double average(Tally<C> tally, C sum, C count) {
         return (double) tally.recent(sum) / tally.recent(count);
     }

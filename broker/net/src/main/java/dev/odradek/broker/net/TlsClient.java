@@ -13,7 +13,8 @@ import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// A client on the other side of TLS. Where it need not log in, its certificate says who it is.
+/// Handles the result of a client's TLS handshake. On a listener without SASL, the client's
+/// certificate determines its principal.
 @OwnedBy("the connection's event loop")
 final class TlsClient implements TlsHandshake.Listener {
     private final Channel channel;
@@ -38,9 +39,9 @@ final class TlsClient implements TlsHandshake.Listener {
         this.isLogin = isLogin;
     }
 
-    /// Has everything that follows in the pipeline of a new connection go through TLS.
+    /// Adds TLS to the pipeline of a new connection, ahead of all handlers that are added later.
     ///
-    /// @param isLogin whether the client has to say no more of itself than its certificate
+    /// @param isLogin whether the TLS handshake is the client's only authentication
     static void meet(
             Channel channel,
             TlsEngines engines,
@@ -59,13 +60,14 @@ final class TlsClient implements TlsHandshake.Listener {
     public @Nullable String onSuccess() {
         SSLEngine engine = channel.pipeline().get(SslHandler.class).engine();
         connection.tls(engine.getSession());
-        // To ask for a certificate that nobody wanted costs an exception with its stack.
+        // Querying the peer certificate when none was requested would cost an exception with a
+        // stack trace.
         Principal principal =
                 engine.getNeedClientAuth() || engine.getWantClientAuth()
                         ? names.principal(engine.getSession())
                         : Principal.ANONYMOUS;
         if (principal == null) {
-            return "no rule of ssl.principal.mapping.rules makes a name of its certificate's subject";
+            return "no rule in ssl.principal.mapping.rules produces a name for the subject of" + " the client certificate";
         }
         connection.principal(principal);
         if (isLogin) {

@@ -5,6 +5,6 @@ import dev.odradek.broker.net.tls.TlsEngines;
 
 /// A network that can encrypt its connections to other nodes.
 public interface TlsPeers {
-    /// Connections to other nodes that use these engines; they close with the network.
+    /// Returns connections to other nodes that use these engines. They are closed with the network.
     Peers peers(TlsEngines tls);
 }

@@ -8,8 +8,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of one connection whose answers the system has not taken yet, in order. Mostly it
-/// takes all at the next flush. Otherwise an empty write behind them tells when it has.
+/// The requests of one connection whose responses have not been written to the socket yet, in
+/// order. Usually the next flush writes all of them. Otherwise, an empty write queued after them
+/// signals completion.
 @OwnedBy("the connection's event loop")
 final class UnsentAnswers {
     private final RequestWatch watch;
@@ -23,7 +24,7 @@ final class UnsentAnswers {
         this.answers = answers;
     }
 
-    /// @param answer the last that was added to the stream
+    /// @param answer the response that was most recently added to the stream
     void add(PendingReply request, Answer answer) {
         watch.answered(request, answer);
         request.written(request.writtenNanos(), answers.added());
@@ -36,7 +37,7 @@ final class UnsentAnswers {
         last = request;
     }
 
-    /// The channel was flushed.
+    /// Called after the channel was flushed.
     void flushed(ChannelHandlerContext context) {
         if (first == null || awaitsWrite) {
             return;
@@ -56,7 +57,7 @@ final class UnsentAnswers {
         }
     }
 
-    /// The connection has ended, and with it what was left to send.
+    /// Completes all remaining requests, because the connection has closed.
     void close() {
         end(Long.MAX_VALUE);
     }

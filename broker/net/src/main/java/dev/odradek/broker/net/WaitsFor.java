@@ -8,18 +8,18 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
 import dev.odradek.wire.message.SyncGroupRequest;
 
-/// What a request may wait for after its handler has returned.
+/// The reason why a request may wait after its handler has returned.
 enum WaitsFor {
-    REPLICAS("for the replicas"),
-    FLUSH("for the disk"),
-    RECORDS("for records"),
-    MEMBERS("for other members of the group"),
-    COORDINATOR("for the coordinator and the replicas of its log"),
-    OTHERS("for other nodes, or other threads of this one");
+    REPLICAS("waiting for replication"),
+    FLUSH("waiting for the disk"),
+    RECORDS("waiting for records"),
+    MEMBERS("waiting for other group members"),
+    COORDINATOR("waiting for the coordinator and the replication of its log"),
+    OTHERS("waiting for other nodes or threads");
 
     private static final short ACKS_OF_ALL = -1;
 
-    /// How long, where nobody can tell.
+    /// The expected wait of requests that have no known bound.
     private static final int ANY_TIME_MS = Integer.MAX_VALUE;
 
     private final String words;
@@ -28,7 +28,7 @@ enum WaitsFor {
         this.words = words;
     }
 
-    /// As in "2 ms for records".
+    /// Returns the phrase for the slow request log, as in "2 ms waiting for records".
     String words() {
         return words;
     }
@@ -65,8 +65,8 @@ enum WaitsFor {
         };
     }
 
-    /// How long the request is meant to wait at most, in milliseconds; 0 where an answer should
-    /// come at once.
+    /// Returns the maximum time that the request is expected to wait, in milliseconds, or 0 if the
+    /// response should be immediate.
     static int meantMs(Message request) {
         if (request instanceof FetchRequest fetch) {
             return fetch.maxWaitMs();

@@ -1,6 +1,7 @@
-/// The network of a node: listeners, connections, the order of responses, and back-pressure. Bytes
-/// become frames here, and frames become requests in `broker.dispatch`. Start with `NetworkServer`,
-/// which implements `NodeNetwork`; `RequestFlow` orders the requests of one connection.
+/// The network layer of a node: listeners, connections, response ordering and back-pressure. Bytes
+/// are assembled into frames here, and frames are parsed into requests in `broker.dispatch`. Start
+/// with `NetworkServer`, which implements `NodeNetwork`; `RequestFlow` orders the requests of one
+/// connection.
 ///
 /// | sub-package | content |
 /// | --- | --- |
@@ -14,9 +15,9 @@
 ///
 /// Files: none.
 ///
-/// Threads: each connection belongs to one event loop and is touched by no other; only the memory
-/// budgets and [dev.odradek.broker.net.listener.ConnectionAdmission] are shared. Their locks are
-/// leaves.
+/// Threads: each connection is confined to one event loop; only the memory budgets and
+/// [dev.odradek.broker.net.listener.ConnectionAdmission] are shared. No other lock is acquired
+/// while one of their locks is held.
 @NullMarked
 package dev.odradek.broker.net;
 

@@ -5,8 +5,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
 
 /// Divides the JVM's direct memory (`-XX:MaxDirectMemorySize`, by default the size of the heap). At
-/// that limit the JDK collects the whole heap and sleeps on the allocating thread, so the budgets
-/// together stay below it.
+/// that limit the JDK runs a full GC and sleeps on the allocating thread, so the sum of the budgets
+/// stays below it.
 ///
 /// | part | use |
 /// | --- | --- |
@@ -19,7 +19,7 @@ public final class DirectMemory {
             (long) PooledByteBufAllocator.defaultPageSize()
                     << PooledByteBufAllocator.defaultMaxOrder();
 
-    /// Estimate of the memory for one more entry in each of a thread's caches that are in use.
+    /// The estimated memory for one additional entry in each of a thread's active caches.
     private static final int CACHE_ENTRY_BYTES = 64 * 1024;
 
     private static final int CACHE_ENTRIES_MIN = 4;
@@ -34,13 +34,13 @@ public final class DirectMemory {
         return LIMIT_BYTES / 8;
     }
 
-    /// The largest buffer that is worth trying to allocate.
+    /// Returns the size of the largest buffer that is worth trying to allocate.
     static long bufferBytesMax() {
         return LIMIT_BYTES / 4 * 3;
     }
 
-    /// The memory that a buffer takes from the allocator, at most. A pooled buffer is rounded up to
-    /// its size class, and only powers of two fill a chunk without a remainder.
+    /// Returns the maximum memory that a buffer takes from the allocator. A pooled buffer is
+    /// rounded up to its size class, and only powers of two fill a chunk without a remainder.
     public static long footprint(long bufferBytes) {
         return bufferBytes <= 1 || bufferBytes > CHUNK_BYTES
                 ? bufferBytes

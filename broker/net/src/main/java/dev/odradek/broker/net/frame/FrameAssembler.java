@@ -11,26 +11,26 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts the bytes of a connection into frames: an int32 length, then as many bytes.
+/// Splits the bytes of a connection into frames: an int32 length, followed by that many bytes.
 ///
 /// ```
-/// nothing buffered --read--> whole frames: handed on as slices of what was read
-///                     \----> a beginning: moved to a buffer of its own, into which the kernel
-///                            then writes the rest; grown as bytes arrive until it fits the frame
+/// nothing buffered --read--> complete frames: passed on as slices of the read buffer
+///                     \----> a partial frame: moved to its own buffer, into which the kernel
+///                            writes the rest; grown as bytes arrive until it fits the frame
 /// ```
 ///
-/// A frame is always one contiguous buffer. The buffer is at most four times what has arrived in
-/// it, or as large as the connection's previous frame, unless [FrameBudget] has only a whole
-/// reservation to give. While there is no memory, the connection is not read.
+/// A frame is always one contiguous buffer. The buffer is at most four times the size of the bytes
+/// received, or as large as the connection's previous frame, unless [FrameBudget] can only grant a
+/// reservation for the whole frame. The connection is not read while no memory is available.
 @OwnedBy("the connection's event loop")
 public final class FrameAssembler extends ChannelInboundHandlerAdapter {
-    /// What a beginning gets at least.
+    /// The minimum size of the buffer for a partial frame.
     private static final int BUFFER_BYTES_MIN = 1024;
 
-    /// How much larger than what has arrived a buffer may be.
+    /// The maximum ratio of a buffer's size to the bytes received.
     private static final int GROWTH = 4;
 
-    /// Frames up to here are provided for when a client has sent such a one before.
+    /// Frames up to this size are allocated in full if the client's previous frame was as large.
     public static final int PROVEN_BYTES_MAX = 2 * 1024 * 1024;
 
     private static final int LENGTH_AND_KEY_BYTES = Integer.BYTES + Short.BYTES;
@@ -43,13 +43,13 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private final SenderProgress progress = new SenderProgress();
     private int frameBytesMax;
 
-    /// Bytes that are not handed on yet; the reader index is at a length.
+    /// Bytes that have not been passed on yet. The reader index is at a length prefix.
     private @Nullable ByteBuf input;
 
-    /// Bytes that follow `input` in buffers of their own, such as decrypted TLS records.
+    /// Bytes that follow `input` in separate buffers, such as decrypted TLS records.
     private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(1);
 
-    /// The memory of `input`, if that is a buffer allocated here.
+    /// The memory reservation of `input`, if this class allocated that buffer.
     private @Nullable Reservation reservation;
 
     private boolean hasLeft;
@@ -57,9 +57,9 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private int provenBytes;
     private long lastReadNanos;
 
-    /// @param frameBytesMax longest frame that is accepted
-    /// @param provenBytesMax up to here a frame gets all its room at once when one as long has come
-    ///   before
+    /// @param frameBytesMax the maximum frame size
+    /// @param provenBytesMax frames up to this size are allocated in full if the previous frame was
+    ///   as large
     public FrameAssembler(
             Clock clock,
             FrameBudget.Share share,
@@ -76,7 +76,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         this.lastReadNanos = clock.nanoTime();
     }
 
-    /// Sets another longest frame, as authentication does when it succeeds.
+    /// Changes the maximum frame size, for example after successful authentication.
     public void frameBytesMax(int bytes) {
         frameBytesMax = bytes;
     }
@@ -85,7 +85,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         return lastReadNanos;
     }
 
-    /// The buffer that the next read should fill: the one that waits for more, or null.
+    /// Returns the partly filled buffer that the next read should fill, or null.
     @Nullable ByteBuf wanting() {
         return reservation != null && input != null && input.isWritable() && backlog.isEmpty()
                 ? input
@@ -97,23 +97,24 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         progress.received(bytes);
     }
 
-    /// Whether any connection waits for memory.
+    /// Whether any connection is waiting for memory.
     public boolean isMemoryShort() {
         return share.isMemoryShort();
     }
 
-    /// Whether the connection's requests have more memory than every connection may have.
+    /// Whether the connection's requests hold more memory than the allowance that every connection
+    /// has.
     public boolean holdsMemory() {
         return (reservation != null && reservation.frameClass() != null) || share.holdsMemory();
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // whether it is that very buffer, whatever is in it
+    @SuppressWarnings("ReferenceEquality") // compares the identity of the buffer, not its content
     public void channelRead(ChannelHandlerContext context, Object message) {
         var read = (ByteBuf) message;
         lastReadNanos = clock.nanoTime();
         if (ended || input == read) {
-            read.release(); // the reference that wanting() was retained with
+            read.release(); // This releases the extra reference that was taken for the read.
         } else if (input == null && backlog.isEmpty()) {
             input = read;
         } else {
@@ -124,8 +125,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        // A producer with acks=0 may close right after its last request. Those that have arrived
-        // are in memory already, and do not wait for the budget.
+        // A producer with acks=0 may close right after its last request. Requests that have arrived
+        // are already in memory, and do not wait for the budget.
         hasLeft = true;
         share.end();
         gate.lift(ReadGate.Hold.MEMORY);
@@ -134,10 +135,10 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         context.fireChannelInactive();
     }
 
-    /// Goes on after the gate was closed for `heldNanos`.
+    /// Resumes after the gate was closed for `heldNanos`.
     public void resume(ByteBufAllocator allocator, long heldNanos) {
-        // Requests that have arrived meanwhile did not wait for this node, but for their quota or
-        // for those before them.
+        // Time with the gate closed is not counted as queue time: requests that arrived meanwhile
+        // were waiting for their quota or for earlier requests, not for this node.
         lastReadNanos += heldNanos;
         if (reservation != null) {
             progress.restart(clock.nanoTime());
@@ -145,8 +146,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         drain(allocator);
     }
 
-    /// Checks that an incomplete request still grows. Time in which the connection was not read
-    /// does not count.
+    /// Checks that an incomplete request is still making progress. Time during which the connection
+    /// was not read does not count.
     ///
     /// @return the reason to close the connection, or null
     public @Nullable String complaint(long nowNanos) {
@@ -156,17 +157,15 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         }
         progress.check(nowNanos);
         if (progress.isStalled(nowNanos)) {
-            return "its incomplete request grew by less than %d bytes in %d s"
-                    .formatted(SenderProgress.STEP_BYTES, SenderProgress.STEP_SECONDS);
+            return "timed out receiving a request: fewer than %d bytes arrived in %d s".formatted(SenderProgress.STEP_BYTES, SenderProgress.STEP_SECONDS);
         }
         if (progress.isSilent(nowNanos) && reservation.frameClass() != null && isMemoryShort()) {
-            return "it sent nothing for %d s, and other requests wait for the memory that it holds"
-                    .formatted(SenderProgress.SILENT_SECONDS);
+            return ("the client sent nothing for %d s, and other requests are waiting for the" + " memory that its incomplete request holds").formatted(SenderProgress.SILENT_SECONDS);
         }
         return null;
     }
 
-    /// Forgets what has arrived; nothing is handed on any more.
+    /// Discards all buffered bytes. No further frames are passed on.
     void end() {
         if (ended) {
             return;
@@ -194,9 +193,9 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Hands on one frame, or moves bytes of the backlog into the incomplete one.
+    /// Passes on one frame, or moves bytes from the backlog into the incomplete frame.
     ///
-    /// @return false if nothing more can be done now
+    /// @return false if no further progress is possible now
     private boolean advance(ByteBufAllocator allocator, ByteBuf from) {
         int arrived = from.readableBytes();
         if (arrived == 0) {
@@ -226,7 +225,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private boolean handOn(ByteBuf from, int length) {
         Reservation memory = takeReservation();
         if (memory == null && length > FrameBudget.FREE_BYTES) {
-            // It came in one read. It needs no buffer, but must not be started above the budget.
+            // The frame arrived in a single read. It needs no buffer, but must not start while the
+            // budget is exceeded.
             memory = reserve(from, Integer.BYTES + length, Integer.BYTES + length);
             if (memory == null) {
                 return false;
@@ -244,8 +244,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         try {
             sink.onFrame(frame, lastReadNanos);
         } finally {
-            // Only now that the sink has charged the frame, or a waiting request would take its
-            // place too early.
+            // Release only after the sink has charged the frame, or a waiting request would get the
+            // memory too early.
             release(memory);
         }
         return true;
@@ -254,15 +254,15 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private void rejectLength(int length) {
         String what =
                 length < 0
-                        ? "a request announces " + length + " bytes"
-                        : "a request announces " + length + " bytes, more than " + frameBytesMax;
+                        ? "Invalid receive (size = " + length + ")"
+                        : "Invalid receive (size = " + length + " larger than " + frameBytesMax + ")";
         end();
         sink.onBroken(CloseReason.FRAME_SIZE, what + FrameHint.of(length));
     }
 
-    /// Moves the beginning of a frame into a larger buffer.
+    /// Moves a partial frame into a larger buffer.
     ///
-    /// @return null if there is no memory for it
+    /// @return the new buffer, or null if no memory is available
     private @Nullable ByteBuf grow(ByteBufAllocator allocator, ByteBuf beginning, int neededBytes) {
         int wantedBytes = (int) Math.min(neededBytes, allowedBytes(beginning.readableBytes()));
         Reservation larger =
@@ -317,8 +317,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         end();
         sink.onBroken(
                 CloseReason.MEMORY,
-                "a request of %d bytes does not fit the direct memory; raise -XX:MaxDirectMemorySize"
-                        .formatted(frameBytes));
+                ("a request of %d bytes does not fit in direct memory; raise" + " -XX:MaxDirectMemorySize").formatted(frameBytes));
     }
 
     /// @return false if the backlog is empty

@@ -8,22 +8,21 @@ import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory of all requests together: those that are arriving and those that are being
-/// processed.
+/// Limits the total memory of all requests, both those being received and those being processed.
 ///
 /// ```
 /// | CLUSTER | FETCH | SMALL | MEDIUM | LARGE |        shared by all classes        |
 /// ```
 ///
-/// - Each [FrameClass] has a reserve of its own and borrows the rest from the shared part.
+/// - Each [FrameClass] has its own reserve and borrows the rest from the shared part.
 /// - A *partial* reservation covers the beginning of a request, so that an announced length costs
-///   nothing. Partial reservations may take a quarter of the budget. Beyond that a request needs a
+///   nothing. Partial reservations may take a quarter of the budget. Beyond that, a request needs a
 ///   *whole* reservation, with which it can finish, or it waits for one in the queue of its class.
 /// - A class without a whole reservation always gets one, even above the limit. Therefore
 ///   half-received requests cannot deadlock, and no class starves.
 ///
-/// Thread-safe. The counters are atomic. The monitor guards the queues; it is a leaf, and is taken
-/// only while a request waits.
+/// Thread-safe. The counters are atomic. The monitor guards the queues; it is a leaf lock, and is
+/// only taken while a request is waiting.
 public final class FrameBudget {
     /// Buffers up to this size never wait. Most requests other than Produce fit.
     public static final int FREE_BYTES = 4 * 1024;
@@ -65,7 +64,7 @@ public final class FrameBudget {
         return limitBytes;
     }
 
-    /// The number of connections that wait for memory.
+    /// Returns the number of connections that are waiting for memory.
     public int waitingCount() {
         return waitingCount;
     }
@@ -120,7 +119,7 @@ public final class FrameBudget {
         return borrowed;
     }
 
-    /// Takes memory without waiting, unless older requests of the class wait for it.
+    /// Acquires memory without waiting, unless older requests of the class are waiting for it.
     private boolean tryTake(Account account, Reservation wanted) {
         if (wanted.isWhole() && account.hasWaiting) {
             return false;
@@ -232,22 +231,23 @@ public final class FrameBudget {
             this.onGranted = onGranted;
         }
 
-        /// Whether any connection waits for memory.
+        /// Whether any connection is waiting for memory.
         boolean isMemoryShort() {
             return waitingCount > 0;
         }
 
-        /// Counts a buffer that must not wait, normally of at most [#FREE_BYTES].
+        /// Accounts for a buffer that must not wait, normally of at most [#FREE_BYTES].
         Reservation reserveFree(int bufferBytes) {
             var reservation = new Reservation(null, bufferBytes, false);
             freeBufferBytes.addAndGet(charge(reservation));
             return reservation;
         }
 
-        /// Reserves a buffer for the request that is arriving: of `wantedBytes`, or of `frameBytes`
-        /// if there is no memory for partial reservations.
+        /// Reserves a buffer for the incoming request: `wantedBytes`, or `frameBytes` if no memory
+        /// is left for partial reservations.
         ///
-        /// @return null if the connection has to wait; it calls again after `onGranted`
+        /// @return null if the connection must wait, in which case it calls this method again after
+        ///   `onGranted`
         @Nullable Reservation reserve(short apiKey, int frameBytes, int wantedBytes) {
             if (waiter == null) {
                 // Followers send one request at a time. Pipelined requests get no precedence.
@@ -276,7 +276,7 @@ public final class FrameBudget {
             return granted;
         }
 
-        /// Whether requests are charged, or memory was granted that is not claimed yet.
+        /// Whether any request is charged, or memory has been granted but not claimed yet.
         boolean holdsMemory() {
             return heldBytes > 0 || (waiter != null && waiter.isGranted);
         }
@@ -285,22 +285,22 @@ public final class FrameBudget {
             FrameBudget.this.release(reservation);
         }
 
-        /// Charges a request that has arrived, until [#release(long)].
+        /// Charges a received request, regardless of the limit, until [#release(long)] is called.
         public void takeAnyway(long frameBytes) {
             heldBytes += frameBytes;
             wholeBytes(frameBytes).addAndGet(DirectMemory.footprint(frameBytes));
         }
 
-        /// Ends the charge of one request.
+        /// Releases the charge of one request.
         ///
-        /// @param frameBytes as given to [#takeAnyway]
+        /// @param frameBytes the value that was passed to [#takeAnyway]
         public void release(long frameBytes) {
             heldBytes -= frameBytes;
             Invariant.check(heldBytes >= 0, "a connection released more memory than it took");
             subtract(wholeBytes(frameBytes), DirectMemory.footprint(frameBytes));
         }
 
-        /// Ends the wait of a connection that is closed.
+        /// Cancels the wait of a closed connection.
         void end() {
             Waiter ended = waiter;
             waiter = null;

@@ -4,22 +4,22 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/// Gives a channel the buffers to read into: the one in which a frame is being assembled, so that
-/// the kernel's copy is the only one, or a fresh one of about the size that the connection's reads
-/// usually have. A connection that is silent has none. Fresh buffers are small while memory is
-/// short, because a connection keeps its last one while it waits.
+/// Allocates the receive buffers of a channel. It returns the buffer of the frame that is being
+/// assembled, so that the kernel's copy is the only one, or else a new buffer sized for the
+/// connection's typical reads. An idle connection holds no buffer. New buffers are small while
+/// memory is exhausted, because a waiting connection keeps its last buffer.
 public final class FrameBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int BYTES_MIN = 512;
     private static final int BYTES_MAX = 64 * 1024;
     private static final int BYTES_INITIAL = 2 * 1024;
 
-    /// Netty's default. Plaintext needs one read, which goes straight into the frame.
+    /// Netty's default. Plaintext needs only one read, which goes directly into the frame.
     private static final int ENCRYPTED_READS_PER_TURN = 16;
 
     private final FrameAssembler assembler;
     private final boolean isEncrypted;
 
-    /// @param isEncrypted whether TLS comes between the socket and `assembler`
+    /// @param isEncrypted whether a TLS handler sits between the socket and `assembler`
     public FrameBuffers(FrameAssembler assembler, boolean isEncrypted) {
         super(isEncrypted ? ENCRYPTED_READS_PER_TURN : 1);
         this.assembler = assembler;
@@ -52,8 +52,8 @@ public final class FrameBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
             return freshBytes;
         }
 
-        /// Doubles after a read that filled its buffer, halves after two that could have done with
-        /// half of it.
+        /// Doubles the buffer size after a read that filled its buffer, and halves it after two
+        /// consecutive reads that used at most half.
         @Override
         public void lastBytesRead(int bytes) {
             if (fresh && bytes > 0) {

@@ -4,16 +4,16 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.wire.ApiKey;
 
-/// The classes of requests that [FrameBudget] keeps apart, so that one class cannot take all memory
-/// from another. Waiting requests are served in this order.
+/// The classes of requests that [FrameBudget] accounts for separately, so that one class cannot
+/// starve another of memory. Waiting requests are served in this order.
 public enum FrameClass {
-    /// Requests of other nodes, on the controller listener or a separate inter-broker listener.
+    /// Requests from other nodes, on the controller listener or a dedicated inter-broker listener.
     CLUSTER(1),
     /// Fetch requests on any other listener, which followers may share with clients.
     FETCH(1),
     /// Up to 128 KiB.
     SMALL(2),
-    /// Up to 2 MiB, which includes all that a producer sends with default settings.
+    /// Up to 2 MiB, which covers every request of a producer with default settings.
     MEDIUM(4),
     /// Up to 16 MiB.
     LARGE(2),
@@ -34,12 +34,12 @@ public enum FrameClass {
         this.reservedParts = reservedParts;
     }
 
-    /// The part of a budget of `limitBytes` that only this class can use.
+    /// Returns the part of a budget of `limitBytes` that only this class can use.
     long reservedBytes(long limitBytes) {
         return limitBytes / PARTS * reservedParts;
     }
 
-    /// The class of a request by its size alone.
+    /// Returns the class of a request based only on its size.
     static FrameClass of(int frameBytes) {
         if (frameBytes <= MEDIUM_BYTES_MAX) {
             return frameBytes <= SMALL_BYTES_MAX ? SMALL : MEDIUM;
@@ -47,7 +47,7 @@ public enum FrameClass {
         return frameBytes <= LARGE_BYTES_MAX ? LARGE : HUGE;
     }
 
-    /// The class of a request that is arriving.
+    /// Returns the class of an incoming request.
     static FrameClass of(int frameBytes, short apiKey, Origin origin) {
         if (frameBytes > REPLICATION_BYTES_MAX || apiKey == ApiKey.PRODUCE.id()) {
             return of(frameBytes);

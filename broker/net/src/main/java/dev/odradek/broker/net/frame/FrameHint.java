@@ -1,21 +1,21 @@
 package dev.odradek.broker.net.frame;
 
-/// Guesses what a client meant whose first four bytes are no length.
+/// Guesses which protocol a client is using if its first four bytes are not a valid frame length.
 final class FrameHint {
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_MAJOR = 0x03;
 
     private FrameHint() {}
 
-    /// @param length what the bytes say as a length
-    /// @return a remark for the log, empty when there is no guess
+    /// @param length the four bytes, read as a length
+    /// @return a hint for the log, or an empty string if the bytes are not recognized
     static String of(int length) {
         if (length >>> 24 == TLS_HANDSHAKE && (length >>> 16 & 0xFF) == TLS_MAJOR) {
             return "; this looks like TLS, but the listener is plaintext";
         }
         return switch (text(length)) {
             case "GET ", "POST", "HEAD", "PUT ", "OPTI", "CONN", "DELE", "PATC", "PRI " ->
-                    "; this looks like HTTP, but the listener speaks the Kafka protocol";
+                    "; this looks like HTTP, but the listener uses the Kafka protocol";
             default -> "";
         };
     }

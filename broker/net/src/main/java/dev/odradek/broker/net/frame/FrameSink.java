@@ -3,15 +3,15 @@ package dev.odradek.broker.net.frame;
 import dev.odradek.broker.dispatch.CloseReason;
 import io.netty.buffer.ByteBuf;
 
-/// Where a connection's frames go. On its event loop.
+/// Receives the frames of a connection. Called on the connection's event loop.
 public interface FrameSink {
-    /// A frame is complete.
+    /// Called when a frame is complete.
     ///
-    /// @param frame its readable bytes are the frame without the length; the sink owns the
+    /// @param frame its readable bytes are the frame without the length prefix; the sink owns the
     ///   reference
-    /// @param receivedNanos when its last byte was read
+    /// @param receivedNanos the time when its last byte was read
     void onFrame(ByteBuf frame, long receivedNanos);
 
-    /// What follows is no frame; nothing comes any more.
+    /// Called when the input cannot be framed. No further frames follow.
     void onBroken(CloseReason reason, String detail);
 }

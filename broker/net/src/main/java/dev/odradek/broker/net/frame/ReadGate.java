@@ -4,28 +4,28 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import io.netty.channel.Channel;
 
-/// Whether a channel reads. Each reason not to is held and lifted on its own.
+/// Controls whether a channel reads. Each reason to pause is held and lifted independently.
 @OwnedBy("the channel's event loop")
 public final class ReadGate {
-    /// Why a channel does not read for now.
+    /// A reason why reading is paused.
     public enum Hold {
-        /// The budget for requests is used up.
+        /// The request memory budget is exhausted.
         MEMORY,
-        /// The connection has as many requests waiting for their answers as it may.
+        /// The connection has reached its limit of outstanding requests.
         OUTSTANDING,
-        /// A request of the connection waits for a disk.
+        /// A request of the connection is waiting for disk I/O.
         DISK,
-        /// The client does not take its answers.
+        /// The client is not reading its responses.
         UNSENT,
-        /// The client's login is being looked at.
+        /// An authentication step is being evaluated.
         LOGIN,
-        /// The client has used more than its quota allows.
+        /// The client has exceeded its quota.
         THROTTLED,
-        /// A limit on connections is reached.
+        /// A connection limit has been reached.
         LIMIT,
-        /// Accepting failed a moment ago.
+        /// Accepting a connection has just failed.
         FAILED,
-        /// The node is not ready yet, or stops; or the connection is about to be closed.
+        /// The node is not ready yet or is shutting down, or the connection is about to be closed.
         STOPPED
     }
 
@@ -36,9 +36,9 @@ public final class ReadGate {
     private boolean opening;
     private long heldSinceNanos;
 
-    /// Told when a gate opens.
+    /// Called when a gate opens.
     public interface OnOpen {
-        /// Runs as a task of the loop after the last hold was lifted, before reading.
+        /// Runs as an event loop task after the last hold was lifted, before reading resumes.
         ///
         /// @param heldNanos how long the gate was closed
         void run(long heldNanos);

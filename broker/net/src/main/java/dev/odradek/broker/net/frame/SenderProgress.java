@@ -3,7 +3,7 @@ package dev.odradek.broker.net.frame;
 import dev.odradek.base.check.OwnedBy;
 import java.util.concurrent.TimeUnit;
 
-/// Detects a client that has stopped in the middle of a request. Reads only count bytes; the times
+/// Detects a client that has stalled in the middle of a request. Reads only count bytes; timestamps
 /// are taken when the connection is checked, about once a second.
 @OwnedBy("the connection's event loop")
 final class SenderProgress {
@@ -12,7 +12,8 @@ final class SenderProgress {
 
     static final int STEP_BYTES = 1024;
 
-    /// How long a client may hold memory without sending while others wait for memory.
+    /// How long a client may hold memory without sending while other connections are waiting for
+    /// memory.
     static final long SILENT_SECONDS = 5;
 
     private long bytes;
@@ -24,7 +25,7 @@ final class SenderProgress {
         bytes += count;
     }
 
-    /// A request begins, or the broker did not read until now.
+    /// Resets the timers when a request starts, or when the broker resumes reading.
     void restart(long nowNanos) {
         bytes = 0;
         checkedBytes = 0;
@@ -32,7 +33,7 @@ final class SenderProgress {
         stepNanos = nowNanos;
     }
 
-    /// Takes note of the bytes that have arrived since the last check.
+    /// Records the bytes that have arrived since the last check.
     void check(long nowNanos) {
         if (bytes >= STEP_BYTES) {
             restart(nowNanos);

@@ -4,21 +4,21 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Bodies of HTTP requests that are being read: bounded together, and none takes memory before its
-/// bytes are there.
+/// The HTTP request bodies that are being read. Their total size is bounded, and memory is only
+/// allocated as bytes arrive.
 ///
-/// Event loop: that of all HTTP connections.
+/// Threads: the event loop of all HTTP connections.
 final class HttpBodies {
     static final byte[] NONE = {};
 
-    /// What all bodies may announce together.
+    /// The maximum total of the declared sizes of all bodies.
     static final long BYTES_MAX = 8L * 1024 * 1024;
 
     private static final int FIRST_BYTES = 1024;
 
     private long announcedBytes;
 
-    /// @return null when there is no room
+    /// @return null if the limit would be exceeded
     @Nullable Body begin(int sizeBytes) {
         if (announcedBytes + sizeBytes > BYTES_MAX) {
             return null;
@@ -27,7 +27,7 @@ final class HttpBodies {
         return new Body(sizeBytes);
     }
 
-    /// One of them.
+    /// One request body.
     final class Body {
         private final int sizeBytes;
         private byte[] bytes;
@@ -38,7 +38,7 @@ final class HttpBodies {
             this.bytes = sizeBytes == 0 ? NONE : new byte[Math.min(sizeBytes, FIRST_BYTES)];
         }
 
-        /// Takes the next piece; no more come than were announced.
+        /// Appends the next chunk. Bytes beyond the declared size are ignored.
         void add(ByteBuf piece) {
             int more = Math.min(piece.readableBytes(), sizeBytes - count);
             if (count + more > bytes.length) {
@@ -50,7 +50,7 @@ final class HttpBodies {
             count += more;
         }
 
-        /// There is no more of it; called once.
+        /// Completes the body and returns its bytes. Called once.
         byte[] end() {
             announcedBytes -= sizeBytes;
             return count == bytes.length ? bytes : Arrays.copyOf(bytes, count);

@@ -9,16 +9,17 @@ import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Sends pieces of an answer, and waits while the client has not taken those before.
+/// Sends an HTTP response body in chunks, and blocks while the client has not read the earlier
+/// chunks.
 ///
-/// Threads: the one that writes, which is no event loop.
+/// Threads: the writing thread, which must not be an event loop.
 final class HttpBody extends OutputStream {
     static final int PIECE_BYTES = 64 * 1024;
 
-    /// How many pieces are on their way at most.
+    /// The maximum number of chunks in flight.
     private static final int PIECES = 4;
 
-    /// So long a client may take nothing.
+    /// The maximum time for which a client may read nothing.
     private static final long SILENCE_MS_MAX = 15_000;
 
     private final Channel channel;
@@ -33,7 +34,7 @@ final class HttpBody extends OutputStream {
         write(new byte[] {(byte) single}, 0, 1);
     }
 
-    /// @param length of a piece that is worth a packet of its own
+    /// @param length the size of the chunk, which should be large enough to justify its own packet
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
         if (length == 0) {
@@ -41,14 +42,14 @@ final class HttpBody extends OutputStream {
         }
         try {
             if (!room.tryAcquire(SILENCE_MS_MAX, TimeUnit.MILLISECONDS)) {
-                throw new IOException("it took nothing for " + SILENCE_MS_MAX + " ms");
+                throw new IOException("timed out: the client read nothing for " + SILENCE_MS_MAX + " ms");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the node stops");
+            throw new InterruptedIOException("the node is shutting down");
         }
         if (!channel.isActive()) {
-            throw new IOException("the connection has ended");
+            throw new IOException("the connection is closed");
         }
         ByteBuf piece = channel.alloc().buffer(length).writeBytes(bytes, from, length);
         channel.writeAndFlush(new DefaultHttpContent(piece)).addListener(_ -> room.release());

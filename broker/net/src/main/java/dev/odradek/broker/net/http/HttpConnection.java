@@ -26,25 +26,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Requests of one HTTP connection, one at a time.
+/// Handles the requests of one HTTP connection, one at a time.
 ///
-/// Event loop: the connection's.
+/// Threads: the connection's event loop.
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.net.HttpConnection");
 
-    /// For the first request, from the connection to its last byte.
+    /// The timeout for the first request, from connection setup to its last byte.
     private static final long FIRST_MS_MAX = 10_000;
 
-    /// For each next one, with the pause before it: Prometheus keeps a connection from one scrape
-    /// to the next.
+    /// The timeout for each later request, including the idle time before it. Prometheus keeps its
+    /// connection open between scrapes.
     private static final long NEXT_MS_MAX = 130_000;
 
-    /// For the body of a request, after its head.
+    /// The timeout for a request body, after the headers.
     private static final long BODY_MS_MAX = 15_000;
 
-    /// So long the rest of a refused request is read: an end while it comes would take away the
-    /// answer.
+    /// How long the rest of a rejected request is drained. Closing while data is still arriving
+    /// would reset the connection and lose the response.
     private static final long REST_MS_MAX = 1_000;
 
     private static final int PARAMETERS_MAX = 16;
@@ -107,7 +107,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } else if (message instanceof HttpContent content && arriving != null) {
             gather(context, arriving, content);
         }
-        // Else it is the end of the request before, which had nothing but its head.
+        // Otherwise the message is the end marker of the previous request, which had no body.
     }
 
     private void begin(ChannelHandlerContext context, HttpRequest request) {
@@ -115,20 +115,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         stopWaiting();
         var reply = new HttpReply(context.channel(), request, () -> await(context, NEXT_MS_MAX));
         if (request.decoderResult().isFailure()) {
-            refuse(context, reply, 400, "This is no HTTP request that is understood here");
+            refuse(context, reply, 400, "Invalid HTTP request");
             return;
         }
         boolean isPost = request.method().equals(HttpMethod.POST);
         boolean isChunked = HttpUtil.isTransferEncodingChunked(request);
         long sizeBytes = sizeBytes(request);
         if (!isPost && (isChunked || sizeBytes != 0)) {
-            refuse(context, reply, 413, "A request has no body here");
+            refuse(context, reply, 413, "A request body is only allowed with POST");
             return;
         }
         if (!isPost
                 && !request.method().equals(HttpMethod.GET)
                 && !request.method().equals(HttpMethod.HEAD)) {
-            reply.text(405, "Only GET and HEAD are answered, and POST by the console");
+            reply.text(405, "Only GET and HEAD are supported, and POST for the console");
             return;
         }
         HttpPages.Request asked = read(request, isPost);
@@ -142,7 +142,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /// -1 for what is no number.
+    /// Returns the Content-Length, or -1 if it is not a number.
     private static long sizeBytes(HttpRequest request) {
         try {
             return HttpUtil.getContentLength(request, 0L);
@@ -151,7 +151,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /// Null when the address cannot be decoded.
+    /// Returns null if the URL cannot be decoded.
     private HttpPages.@Nullable Request read(HttpRequest request, boolean isPost) {
         try {
             var target =
@@ -180,7 +180,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         return headers;
     }
 
-    /// @param sizeBytes negative when the client does not say
+    /// @param sizeBytes the size of the body; negative if the client did not declare it
     private void post(
             ChannelHandlerContext context,
             HttpRequest request,
@@ -189,15 +189,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             long sizeBytes) {
         int bytesMax = pages.bodyBytesMax(head);
         if (bytesMax == HttpPages.NO_POST) {
-            refuse(context, reply, 405, "Nothing can be posted here");
+            refuse(context, reply, 405, "POST is not supported for this path");
         } else if (sizeBytes < 0) {
-            refuse(context, reply, 411, "A body needs its length before it (Content-Length)");
+            refuse(context, reply, 411, "A Content-Length header is required");
         } else if (sizeBytes > bytesMax) {
-            refuse(context, reply, 413, "A body has at most " + bytesMax + " bytes here");
+            refuse(context, reply, 413, "The request body must not exceed " + bytesMax + " bytes");
         } else {
             HttpBodies.Body body = bodies.begin((int) sizeBytes);
             if (body == null) {
-                refuse(context, reply, 503, "Too much is being sent to this node; try again");
+                refuse(context, reply, 503, "This node is receiving too much request data; try again");
                 return;
             }
             arriving = new Arriving(head, reply, body);
@@ -242,10 +242,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /// The client is gone, or has sent what nobody can read.
+    /// Closes the connection after the client has disconnected or sent unparsable data.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        log.debug("HTTP connection of {}: {}", context.channel().remoteAddress(), cause.toString());
+        log.debug("HTTP connection from {} failed: {}", context.channel().remoteAddress(), cause.toString());
         close(context);
     }
 

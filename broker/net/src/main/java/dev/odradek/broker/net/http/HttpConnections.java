@@ -5,10 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
-/// Bounds the connections of the HTTP port. A new connection is never rejected, because it may be a
-/// health check: at the limit an older one is closed instead.
+/// Limits the number of connections on the HTTP port. A new connection is never rejected, because
+/// it may be a health check; at the limit, an older one is closed instead.
 ///
-/// Event loop: that of all HTTP connections.
+/// Threads: the event loop of all HTTP connections.
 final class HttpConnections {
     static final int CONNECTIONS_MAX = 256;
 
@@ -41,14 +41,14 @@ final class HttpConnections {
         }
     }
 
-    /// The connection has sent a complete request.
+    /// Records that the connection has sent a complete request.
     void markBusy(Channel channel) {
         if (waiting.remove(channel)) {
             busy.add(channel);
         }
     }
 
-    /// The response has been sent.
+    /// Records that the response has been sent.
     void markWaiting(Channel channel) {
         if (busy.remove(channel)) {
             waiting.add(channel);

@@ -15,10 +15,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Serves HTTP on one event loop, which has other connections as well. Bounded are the connections,
-/// what a request may say, and how long a client may take for it.
+/// Serves HTTP on one event loop, which it shares with other connections. The number of
+/// connections, the size of a request and the time that a client may take are all bounded.
 ///
-/// Event loop: that of all its connections.
+/// Threads: the event loop of all its connections.
 public final class HttpListener extends ChannelInitializer<Channel> {
     private static final int LINE_BYTES_MAX = 4096;
     private static final int HEADER_BYTES_MAX = 8192;
@@ -36,8 +36,8 @@ public final class HttpListener extends ChannelInitializer<Channel> {
     }
 
     /// @param tls null to serve plain HTTP only
-    /// @return the listening channel; closing it closes its connections too
-    /// @throws IOException when the address cannot be bound
+    /// @return the listening channel; closing it also closes its connections
+    /// @throws IOException if the address cannot be bound
     public static Channel open(
             EventLoop loop,
             Class<? extends ServerChannel> type,
@@ -67,7 +67,7 @@ public final class HttpListener extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) {
-            var _ = channel.close(); // already disconnected
+            var _ = channel.close(); // The client has already disconnected.
             return;
         }
         connections.add(channel);
@@ -77,7 +77,7 @@ public final class HttpListener extends ChannelInitializer<Channel> {
         }
         channel.pipeline()
                 .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, PIECE_BYTES_MAX))
-                // Requests that came together are answered one after the other.
+                // Pipelined requests are handled one at a time.
                 .addLast(new FlowControlHandler())
                 .addLast(connection);
     }

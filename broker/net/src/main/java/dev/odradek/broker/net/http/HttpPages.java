@@ -9,7 +9,7 @@ import java.util.Map;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// What a node answers over HTTP.
+/// The content that a node serves over HTTP.
 public interface HttpPages {
     /// How a request arrived.
     ///
@@ -18,13 +18,14 @@ public interface HttpPages {
     /// @param isHttp10 whether the request is HTTP/1.0, which proxies send but browsers do not
     record Transport(InetSocketAddress peer, @Nullable SSLSession tls, boolean isHttp10) {}
 
-    /// A GET, or a POST with a body; a HEAD looks like the GET.
+    /// A GET request, or a POST request with a body. A HEAD request is presented as a GET.
     ///
-    /// @param path decoded
-    /// @param query values by name, decoded
-    /// @param headers by name in lower case; repeated ones are joined by commas, as RFC 9110 has
-    ///   it. Some are secret
-    /// @param body of a POST; empty before it is read, and without one. Not to be written to
+    /// @param path the decoded path
+    /// @param query the decoded query parameters, by name
+    /// @param headers the headers by lower-case name, some of which are secret; repeated headers
+    ///   are joined with commas (RFC 9110)
+    /// @param body the body of a POST; empty before it has been read, or if there is no body. Must
+    ///   not be modified
     @SuppressWarnings("ArrayRecordComponent") // a carrier, never compared
     record Request(
             boolean isPost,
@@ -34,13 +35,13 @@ public interface HttpPages {
             Transport transport,
             byte[] body) {
 
-        /// Address of the other end of the connection.
+        /// Returns the address of the other end of the connection.
         public InetAddress peer() {
             return transport.peer().getAddress();
         }
 
-        /// @param name in lower case
-        /// @return null without one
+        /// @param name the header name in lower case
+        /// @return null if the request has no such header
         public @Nullable String header(String name) {
             return headers.get(name);
         }
@@ -49,55 +50,55 @@ public interface HttpPages {
             return new Request(isPost, path, query, headers, transport, content);
         }
 
-        /// Without the secrets.
+        /// Omits the headers, query and body, which may contain secrets.
         @Override
         public String toString() {
             return (isPost ? "POST " : "") + path + " from " + peer();
         }
     }
 
-    /// Takes one answer, from any thread.
+    /// Sends the single response to a request. May be called on any thread.
     interface Reply {
-        /// A line of text.
+        /// Responds with one line of plain text.
         void text(int status, String line);
 
-        /// Asks for a user and a password.
+        /// Responds with 401 and requests HTTP Basic authentication.
         void askLogin(String line);
 
-        /// Writes a long text while the client takes it: this waits for the client, and so must not
-        /// run on an event loop. When the body breaks off, so does the answer.
+        /// Streams a long response as the client reads it. This blocks on the client, and so must
+        /// not run on an event loop. If the body fails, the response is aborted.
         void stream(String contentType, Body body);
 
-        /// Sends something that is there as a whole. Nobody keeps it, unless a header says so.
+        /// Sends a complete response. It is not cacheable unless a header says so.
         ///
-        /// @param headers by name; `Content-Type` among them where there is content
-        /// @param content not to be changed any more
+        /// @param headers the headers by name, including `Content-Type` if there is content
+        /// @param content must not be modified afterwards
         void send(int status, Map<String, String> headers, byte[] content);
     }
 
-    /// Writes itself.
+    /// A response body that writes itself to a stream.
     @FunctionalInterface
     interface Body {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /// In place of a size: there is nothing to POST to.
+    /// Returned instead of a size if the path does not accept POST.
     int NO_POST = -1;
 
-    /// How long the body of a POST may be, whose head has come; asked on the event loop. By default
-    /// nothing can be posted.
+    /// Returns the maximum body size of a POST whose headers have arrived. Called on the event
+    /// loop. By default, no path accepts POST.
     ///
-    /// @return [#NO_POST] to refuse it
+    /// @return the size in bytes, or [#NO_POST] to reject the request
     default int bodyBytesMax(Request head) {
         return NO_POST;
     }
 
     /// Called on the event loop when a client fails the TLS handshake.
     ///
-    /// @param reason for the log
+    /// @param reason the reason to log
     default void handshakeFailed(InetSocketAddress peer, String reason) {}
 
-    /// Called on the event loop of the connection, which must not wait; the next request of the
-    /// connection comes after the reply.
+    /// Handles a request. Called on the connection's event loop, and must not block. The
+    /// connection's next request is delivered after the response has been sent.
     void answer(Request request, Reply reply);
 }

@@ -29,17 +29,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The answer to one HTTP request; given by any thread.
+/// Sends the response to one HTTP request. May be called on any thread.
 final class HttpReply implements HttpPages.Reply {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.HttpReply");
 
-    /// So long a client may take for the end of an answer, and for a short one.
+    /// The time that a client has to read a short response, or the end of a long one.
     private static final long END_MS_MAX = 15_000;
 
-    /// So long it may take for a long one: whoever writes that serves nobody else.
+    /// The time that a client has to read a streamed response, during which the writing thread
+    /// serves no other client.
     private static final long ANSWER_MS_MAX = 60_000;
 
-    /// Less is not worth the work.
+    /// Smaller responses are not worth compressing.
     private static final int PACKED_BYTES_MIN = 1024;
 
     private static final int NOT_MODIFIED = 304;
@@ -51,7 +52,7 @@ final class HttpReply implements HttpPages.Reply {
     private final boolean isChunked;
     private boolean keepsAlive;
 
-    /// @param onAnswered told on the event loop when the next request may come
+    /// @param onAnswered called on the event loop when the next request may be read
     HttpReply(Channel channel, HttpRequest request, Runnable onAnswered) {
         this.channel = channel;
         this.onAnswered = onAnswered;
@@ -73,22 +74,24 @@ final class HttpReply implements HttpPages.Reply {
                                         && !each.matches("gzip;q=0(\\.0*)?")));
     }
 
-    /// Between processes of one machine, copying takes less time than compressing.
+    /// Whether the client is local, in which case copying is faster than compressing.
     private static boolean isOnThisMachine(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress client
                 && channel.localAddress() instanceof InetSocketAddress own
                 && client.getAddress().equals(own.getAddress());
     }
 
-    /// As [#text] for the last time: nobody knows where the next request would begin.
+    /// Like [#text], but as the last response on the connection, because the start of the next
+    /// request is unknown.
     ///
-    /// @param onSent told on the event loop, which is to end the connection
+    /// @param onSent called on the event loop; must close the connection
     void last(int status, String line, Runnable onSent) {
         keepsAlive = false;
         sendEnd(full(status, line)).addListener(_ -> onSent.run());
     }
 
-    /// Sends the end of the answer, for which the client has some time.
+    /// Sends the last part of the response, and closes the connection if the client does not read
+    /// it in time.
     private ChannelFuture sendEnd(Object last) {
         ChannelFuture sent = channel.writeAndFlush(last);
         Future<?> limit = endIn(END_MS_MAX);
@@ -206,11 +209,12 @@ final class HttpReply implements HttpPages.Reply {
                     body.writeTo(out);
                 }
             } catch (IOException | UncheckedIOException e) {
-                log.debug("{} does not take its answer: {}", channel.remoteAddress(), e.toString());
+                log.debug("Failed to send the HTTP response to {}: {}", channel.remoteAddress(), e.toString());
                 var _ = channel.close();
                 return;
             } catch (RuntimeException | Error e) {
-                // A whole answer must not be taken for one that is cut off.
+                // Close the connection so that the client does not mistake a truncated response for
+                // a complete one.
                 var _ = channel.close();
                 throw e;
             } finally {

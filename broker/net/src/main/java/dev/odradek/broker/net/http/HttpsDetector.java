@@ -10,10 +10,11 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Adds TLS to an HTTP connection that begins with a TLS handshake. Other connections stay plain,
-/// so that health checks need no certificates; the pages decide what else is served without TLS.
+/// Adds TLS to an HTTP connection that begins with a TLS handshake. Other connections stay
+/// plaintext, so that health checks need no certificates; the pages decide what else is served
+/// without TLS.
 ///
-/// Event loop: the connection's.
+/// Threads: the connection's event loop.
 final class HttpsDetector extends ChannelInboundHandlerAdapter implements TlsHandshake.Listener {
     /// Content type of a handshake record. No HTTP method begins with it. Source: RFC 8446.
     private static final byte HANDSHAKE = 22;

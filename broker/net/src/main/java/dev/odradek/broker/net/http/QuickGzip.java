@@ -5,14 +5,15 @@ import java.io.OutputStream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// Compresses with as little work as gzip can do: text that repeats itself shrinks all the same.
+/// A gzip stream at the fastest compression level, which still shrinks repetitive text well.
 final class QuickGzip extends GZIPOutputStream {
     QuickGzip(OutputStream out) throws IOException {
         super(out, HttpBody.PIECE_BYTES);
         def.setLevel(Deflater.BEST_SPEED);
     }
 
-    /// Lets go of the memory; an answer that is not [#finish]ed stays cut off.
+    /// Releases the deflater's memory without finishing the stream. A response for which [#finish]
+    /// was not called stays truncated.
     @Override
     public void close() {
         def.end();

@@ -2,23 +2,21 @@ package dev.odradek.broker.net.listener;
 
 import org.jspecify.annotations.Nullable;
 
-/// Words for the operator whose listener cannot be bound.
+/// Explains to the operator why a listener could not be bound, and how to fix it.
 public final class BindAdvice {
     private BindAdvice() {}
 
     public static String of(ListenerBinding listener, @Nullable Throwable failure) {
         String what =
-                failure == null ? "no channel was made" : String.valueOf(failure.getMessage());
+                failure == null ? "no channel was created" : String.valueOf(failure.getMessage());
         if (what.contains("Address already in use")) {
-            return "the port is in use; stop the process that has it (`ss -ltnp sport = :"
-                    + listener.port()
-                    + "` names it) or change `listeners`";
+            return "the port is already in use; stop the process that uses it (see `ss -ltnp" + " sport = :" + listener.port() + "`) or change `listeners`";
         }
         if (what.contains("Cannot assign requested address")) {
-            return "this machine has no such address; change `listeners`";
+            return "the address does not belong to this machine; change `listeners`";
         }
         if (what.contains("Permission denied")) {
-            return "ports below 1024 need a privilege; choose a higher one in `listeners`";
+            return "permission denied: ports below 1024 require privileges; choose a higher" + " port in `listeners`";
         }
         return what + "; change `listeners`";
     }

@@ -1,16 +1,11 @@
 package dev.odradek.broker.net.listener;
 
-/// A listener could not be opened. The message is one line for the operator: which listener, which
-/// address, why, what to do.
+/// Thrown if a listener cannot be bound. The message is one line for the operator, with the
+/// listener, the address, the reason and the fix.
 public final class BindFailedException extends Exception {
     public BindFailedException(ListenerBinding listener, String whatAndWhatToDo, Throwable cause) {
         super(
-                "listener "
-                        + listener.name()
-                        + " cannot bind "
-                        + listener.address()
-                        + ": "
-                        + whatAndWhatToDo,
+                "listener " + listener.name() + " failed to bind to " + listener.address() + ": " + whatAndWhatToDo,
                 cause);
     }
 }

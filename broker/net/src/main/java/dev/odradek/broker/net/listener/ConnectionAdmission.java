@@ -7,19 +7,20 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which connections may come through the listeners of one role: clients take no place from
-/// controllers. Limits of node and listener make accepting wait, so that clients stand in the
-/// backlog; limits of an IP refuse what was accepted. Source: KIP-402, KIP-612, Kafka's
-/// ConnectionQuotas.
+/// Enforces the connection limits for the listeners of one role, so that clients cannot use up the
+/// capacity of controllers. Node and listener limits pause accepting, which leaves clients in the
+/// backlog. Per-IP limits reject connections after they are accepted. Source: KIP-402, KIP-612,
+/// Kafka's ConnectionQuotas.
 ///
-/// Thread-safe: everything is behind this object's lock, which is a leaf.
+/// Thread-safe: all state is guarded by this object's monitor, which is a leaf lock.
 public final class ConnectionAdmission {
-    /// What is done with a connection that was accepted.
+    /// The decision on an accepted connection.
     public enum Verdict {
         ADMITTED,
         TOO_MANY_OF_IP,
         TOO_FAST_OF_IP,
-        /// The node is full and the listener is privileged: another connection has to go.
+        /// The node is at its limit and the listener is privileged, so another connection must be
+        /// closed.
         ADMITTED_IN_PLACE_OF_ANOTHER
     }
 
@@ -48,7 +49,7 @@ public final class ConnectionAdmission {
         return total;
     }
 
-    /// Counts a connection that was accepted. One that is refused counts as well until [#ended].
+    /// Counts an accepted connection. A rejected connection also counts until [#ended] is called.
     public synchronized Verdict admit(ListenerBinding listener, InetAddress ip) {
         long now = clock.nanoTime();
         total++;
@@ -69,21 +70,22 @@ public final class ConnectionAdmission {
                 : Verdict.ADMITTED;
     }
 
-    /// A connection that was given to [#admit] is closed.
+    /// Records that a connection that was passed to [#admit] has closed.
     public synchronized void ended(ListenerBinding listener, InetAddress ip) {
         total--;
         perListener.merge(listener.name(), -1, ConnectionAdmission::sumOrNone);
         perIp.merge(ip, -1, ConnectionAdmission::sumOrNone);
     }
 
-    /// Whether the listener may accept now as far as numbers go.
+    /// Whether the connection counts allow the listener to accept another connection.
     public synchronized boolean hasPlace(ListenerBinding listener) {
         int ofListener = perListener.getOrDefault(listener.name(), 0);
         return ofListener < limits.listener(listener.name()).connectionsMax()
                 && (listener.privileged() || total < limits.connectionsMax());
     }
 
-    /// How long the listener has to wait to keep within the rates; 0 for not at all.
+    /// Returns how long the listener must wait to stay within the connection creation rates, or 0
+    /// if it may accept now.
     public synchronized long waitMs(ListenerBinding listener) {
         long now = clock.nanoTime();
         long ofNode = listener.privileged() ? 0 : rate.waitMs(1, limits.creationRateMax(), now);
@@ -106,7 +108,7 @@ public final class ConnectionAdmission {
         return !rateOfIp.computeIfAbsent(ip, _ -> perSecond()).tryCount(1, max, now);
     }
 
-    /// Connections may come in bursts of what one second allows.
+    /// Returns a limiter that allows bursts of one second's worth of connections.
     private static RateLimiter perSecond() {
         return new RateLimiter(1_000, Long.MAX_VALUE);
     }

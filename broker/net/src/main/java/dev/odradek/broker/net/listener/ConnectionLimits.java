@@ -3,17 +3,18 @@ package dev.odradek.broker.net.listener;
 import java.net.InetAddress;
 import java.util.Map;
 
-/// How many connections there may be, and how fast they may come. Broker listeners together have
-/// all of this, and controller listeners once more. All of it can change while the node runs.
-/// Source: KIP-402, KIP-612.
+/// Limits on the number of connections and their creation rate. They apply once to all broker
+/// listeners together, and separately to all controller listeners. All of them can be updated
+/// dynamically. Source: KIP-402, KIP-612.
 ///
-/// @param connectionsMax `max.connections`; above it only privileged listeners accept
+/// @param connectionsMax `max.connections`; above it, only privileged listeners accept connections
 /// @param perIpMax `max.connections.per.ip`
-/// @param perIpMaxOverrides `max.connections.per.ip.overrides`, resolved
-/// @param creationRateMax `max.connection.creation.rate`, connections per second
-/// @param perIpRateMax the `connection_creation_rate` quota of an IP, connections per second
-/// @param perIpRateOverrides that quota for single IPs
-/// @param listeners limits of single listeners, by name
+/// @param perIpMaxOverrides `max.connections.per.ip.overrides`, with host names resolved
+/// @param creationRateMax `max.connection.creation.rate`, in connections per second
+/// @param perIpRateMax the default `connection_creation_rate` quota of an IP address, in
+///   connections per second
+/// @param perIpRateOverrides that quota for individual IP addresses
+/// @param listeners the limits of individual listeners, by name
 public record ConnectionLimits(
         int connectionsMax,
         int perIpMax,
@@ -23,7 +24,7 @@ public record ConnectionLimits(
         Map<InetAddress, Integer> perIpRateOverrides,
         Map<String, Listener> listeners) {
 
-    /// No limit of any kind: Kafka's defaults.
+    /// No limits, which is Kafka's default.
     public static final ConnectionLimits NONE =
             new ConnectionLimits(
                     Integer.MAX_VALUE,

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 
-/// How long a thread has worked. The kernel knows, so nothing is measured for a single request.
+/// Measures the busy time of a thread. The kernel already tracks it, so nothing is measured per
+/// request.
 public final class BusyTime {
-    /// Nanoseconds on a processor, nanoseconds of waiting for one, and how often.
+    /// Contains the nanoseconds spent on a CPU, the nanoseconds spent waiting for a CPU, and the
+    /// number of time slices.
     private static final File LINUX = new File("/proc/thread-self/schedstat");
 
     private static final int LINE_BYTES_MAX = 64;
@@ -18,7 +20,7 @@ public final class BusyTime {
 
     private BusyTime() {}
 
-    /// Of the current thread, since it last called this.
+    /// Returns the busy time of the current thread since its previous call, in nanoseconds.
     public static long sincePreviousCall() {
         long total = ofThisThread();
         Long previous = PREVIOUS.get();
@@ -26,10 +28,11 @@ public final class BusyTime {
         return previous == null ? total : total - previous;
     }
 
-    /// Of the current thread since it began; on Linux with the time in which it waited for a
-    /// processor.
+    /// Returns the total busy time of the current thread. On Linux, this includes time spent
+    /// waiting for a CPU.
     private static long ofThisThread() {
-        // The shortest way to a file: this is a good part of all that a resting node does.
+        // This is the cheapest way to read a file, which matters because it is a large part of an
+        // idle node's work.
         try (var file = new FileInputStream(LINUX)) {
             var line = new byte[LINE_BYTES_MAX];
             String[] numbers =
@@ -37,7 +40,7 @@ public final class BusyTime {
                             .split(" ", -1);
             return Long.parseLong(numbers[0]) + Long.parseLong(numbers[1]);
         } catch (IOException | NumberFormatException _) {
-            // Another system, or a kernel without it.
+            // The system is not Linux, or the kernel has no schedstat.
             return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         }
     }

@@ -16,41 +16,41 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// An event loop that survives a blocking system call of its thread.
+/// An event loop that keeps running while its thread is blocked in a system call.
 ///
-/// A [BlockingCall] runs between two turns, when no frame of netty is on the stack. For that time
-/// the thread gives up the loop, and takes it back with one compare-and-set. If [LoopWatchdog] wins
-/// that race, a substitute thread continues the loop with all its connections.
+/// A [BlockingCall] runs between two iterations, when no Netty frame is on the stack. The thread
+/// gives up ownership of the loop for that time, and takes it back with one compare-and-set. If
+/// [LoopWatchdog] wins that race, a substitute thread continues the loop with all its connections.
 ///
 /// ```
-///  home        turn, call, turn, call ............ blocked ............ waits, turn, call
-///  watchdog                          sees it, sees it again
-///  substitute                                 turn, call, turn, turn, ... ends
+///  home        iterate, call, iterate, call ........ blocked ........ waits, iterate, call
+///  watchdog                                sees it, sees it again
+///  substitute                                       iterate, call, iterate, ... exits
 /// ```
 ///
 /// A substitute can be replaced in the same way. It returns the loop as soon as the home thread is
-/// back, because netty ends a loop on the thread that started it.
+/// back, because Netty terminates a loop on the thread that started it.
 public final class DetachingLoop extends SingleThreadIoEventLoop {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(DetachingLoop.class));
 
-    /// How long tasks may run before the sockets are read again; netty's default.
+    /// How long tasks may run before the sockets are read again. This is Netty's default.
     private static final long TASKS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String name;
     private final LoopWatchdog watchdog;
 
-    /// The thread that owns the loop, or the call for which it has given the loop up.
+    /// The thread that owns the loop, or the call for which the thread has given up ownership.
     private final AtomicReference<@Nullable Object> holder = new AtomicReference<>();
 
     /// The home thread, while it waits to get the loop back.
     private volatile @Nullable Thread returned;
 
-    // Of the owner.
+    // Accessed only by the owning thread.
     private final ArrayDeque<BlockingCall> calls = new ArrayDeque<>();
     private boolean isCompleting;
     private boolean hasEnded;
 
-    /// @param name of the loop's threads
+    /// @param name the name of the loop's threads
     public DetachingLoop(
             IoEventLoopGroup parent, String name, IoHandlerFactory io, LoopWatchdog watchdog) {
         super(parent, (Executor) home -> new Runner(home, name).start(), io);
@@ -72,10 +72,10 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /// Runs `call` after the current turn. Called by the owner.
+    /// Runs `call` after the current iteration. Must be called by the owning thread.
     ///
-    /// What a completion submits comes first, so that one connection's requests run in a row and
-    /// its responses leave without waiting for the writes of the others.
+    /// A call that is submitted from a completion runs first, so that one connection's requests run
+    /// back to back and its responses are sent without waiting for the writes of other connections.
     public void runDetached(BlockingCall call) {
         if (isCompleting) {
             calls.addFirst(call);
@@ -90,7 +90,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         return holder.get() == thread;
     }
 
-    /// The life of the home thread.
+    /// The main method of the home thread.
     @Override
     protected void run() {
         var home = (Runner) Thread.currentThread();
@@ -107,26 +107,27 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
 
     private void awaitReturn(Thread home) {
         returned = home;
-        post(() -> {}); // wakes the substitute
+        post(() -> {}); // This wakes the substitute.
         while (!inEventLoop(home)) {
             LockSupport.park(this);
         }
     }
 
-    /// The call for which the loop is given up now; null while a thread owns it. Any thread.
+    /// Returns the call for which the loop is currently given up, or null while a thread owns it.
+    /// May be called on any thread.
     @Nullable BlockingCall detachedCall() {
         return holder.get() instanceof BlockingCall call ? call : null;
     }
 
-    /// Gives the loop to a new thread, unless `call` has returned. Any thread.
+    /// Hands the loop to a new thread, unless `call` has returned. May be called on any thread.
     void replaceThread(BlockingCall call) {
         var substitute = new Runner(() -> substitute(call), name);
         substitute.loop = this;
         substitute.start();
     }
 
-    /// The life of a substitute. It takes the loop itself, so that a thread which cannot be started
-    /// leaves the loop with the blocked one.
+    /// The main method of a substitute. The substitute takes the loop itself, so that the loop
+    /// stays with the blocked thread if no new thread can be started.
     private void substitute(BlockingCall overdue) {
         if (!holder.compareAndSet(overdue, Thread.currentThread())) {
             return;
@@ -144,7 +145,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
     private void returnLoop() {
         Thread home = returned;
         while (home == null) {
-            // The loop has ended while the home thread is still blocked.
+            // The loop has terminated while the home thread is still blocked.
             LockSupport.parkNanos(this, TASKS_NANOS);
             home = returned;
         }
@@ -153,9 +154,9 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         LockSupport.unpark(home);
     }
 
-    /// Reads, writes, and runs tasks and calls.
+    /// Runs one iteration: I/O, then tasks, then detached calls.
     ///
-    /// @return false when this thread has lost the loop
+    /// @return false if this thread has lost the loop
     private boolean turn() {
         if (calls.isEmpty()) {
             runIo();
@@ -201,7 +202,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         try {
             execute(task);
         } catch (RejectedExecutionException _) {
-            // The loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         }
     }
 

@@ -113,7 +113,7 @@ public final class EventLoops {
         return of(LoopRole.CONTROL).getFirst();
     }
 
-    /// Notes that a channel is being registered with `loop`. Any thread.
+    /// Records that a channel is being registered with `loop`. May be called on any thread.
     public void use(EventLoop loop) {
         AtomicBoolean isUsed = find(loop).isUsed();
         if (!isUsed.get() && isUsed.compareAndSet(false, true)) {
@@ -121,7 +121,8 @@ public final class EventLoops {
         }
     }
 
-    /// The loops that have had a channel. Submitting a task to any other would start its thread.
+    /// Returns the loops that have had a channel. Submitting a task to any other loop would start
+    /// its thread.
     public List<EventLoop> used() {
         return all.stream().filter(loop -> find(loop).isUsed().get()).toList();
     }
@@ -132,7 +133,7 @@ public final class EventLoops {
         return find(loop).choice().stay(loop);
     }
 
-    /// Whether sockets are those of Linux, by epoll.
+    /// Whether the native epoll transport is in use.
     public boolean isNative() {
         return isNative;
     }
@@ -141,12 +142,12 @@ public final class EventLoops {
         return serverChannel;
     }
 
-    /// For connections that this node opens.
+    /// Returns the channel class for outbound connections.
     public Class<? extends Channel> socketChannel() {
         return socketChannel;
     }
 
-    /// In the order of their numbers.
+    /// Returns all loops, ordered by number.
     public List<EventLoop> all() {
         return all;
     }
@@ -159,7 +160,7 @@ public final class EventLoops {
         return find(loop).queue();
     }
 
-    /// The loop that a queue stands for.
+    /// Returns the loop that a task queue represents.
     public EventLoop loop(TaskQueue queue) {
         for (EventLoop loop : all) {
             if (queue(loop).equals(queue)) {

@@ -24,7 +24,7 @@ public final class LoopChoice implements EventExecutorChooserFactory {
     private final AtomicInteger listeners = new AtomicInteger();
     private List<EventExecutor> loops = List.of();
 
-    /// @param count of event loops
+    /// @param count the number of event loops
     LoopChoice(int count) {
         loads = new AtomicIntegerArray(count);
     }
@@ -36,8 +36,8 @@ public final class LoopChoice implements EventExecutorChooserFactory {
         return this::next;
     }
 
-    /// Called on an event loop for each connection that it accepted, and by other threads for
-    /// listening sockets, which are assigned in turn.
+    /// Called on an event loop for each connection that it has accepted, and by other threads for
+    /// listening sockets, which are assigned round-robin.
     private EventExecutor next() {
         int own = own();
         if (own < 0) {
@@ -81,14 +81,14 @@ public final class LoopChoice implements EventExecutorChooserFactory {
             this.loop = loop;
         }
 
-        /// Does nothing after [#end].
+        /// Updates the load of the connection. Does nothing after [#end].
         public void busy(boolean isBusy) {
             if (load > 0) {
                 change(isBusy ? BUSY_LOAD : IDLE_LOAD);
             }
         }
 
-        /// The connection is closed.
+        /// Removes the load of a closed connection.
         public void end() {
             change(0);
         }

@@ -8,7 +8,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// An event loop as the queue that its connections' owners know it by.
+/// Presents an event loop as a [TaskQueue] to the code that handles its connections.
 final class LoopQueue implements TaskQueue {
     private static final int CAPACITY = 100_000;
 
@@ -69,7 +69,7 @@ final class LoopQueue implements TaskQueue {
         return loop.inEventLoop();
     }
 
-    /// Does nothing: loops end with the server that made them.
+    /// Does nothing, because event loops are shut down by the server that created them.
     @Override
     public void close() {}
 }

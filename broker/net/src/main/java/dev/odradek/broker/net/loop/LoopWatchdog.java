@@ -9,10 +9,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Replaces the thread of a [DetachingLoop] that it finds in the same call twice in a row.
+/// Replaces the thread of a [DetachingLoop] that is found in the same call twice in a row.
 ///
-/// Its own thread starts with the first call, and sleeps as soon as a period passes without one, so
-/// an idle node does not pay for it. Thread-safe.
+/// The watchdog thread starts with the first call, and sleeps as soon as a period passes without a
+/// call, so it costs an idle node nothing. Thread-safe.
 public final class LoopWatchdog implements AutoCloseable {
     /// A blocked call holds its loop for one to two periods.
     static final long PERIOD_MS = 20;
@@ -39,7 +39,8 @@ public final class LoopWatchdog implements AutoCloseable {
         loops.add(new Watched(loop));
     }
 
-    /// A loop has begun a call. Only the first call of a period writes to shared memory.
+    /// Called when a loop starts a detached call. Only the first call of a period writes to shared
+    /// memory.
     void onDetached() {
         if (!hasSeenCall) {
             hasSeenCall = true;
@@ -82,8 +83,8 @@ public final class LoopWatchdog implements AutoCloseable {
         }
     }
 
-    /// @return whether a loop is in a call
-    @SuppressWarnings("ReferenceEquality") // whether it is still that very call
+    /// @return whether any loop is in a call
+    @SuppressWarnings("ReferenceEquality") // compares the identity of the call
     private boolean inspect() {
         boolean anyInCall = false;
         for (Watched watched : loops) {
@@ -102,9 +103,7 @@ public final class LoopWatchdog implements AutoCloseable {
             loop.replaceThread(call);
         } catch (OutOfMemoryError e) {
             failures.error(
-                    "Failed to start a thread for an event loop that is blocked in a write; its"
-                            + " clients wait. Raise the limit on processes (ulimit -u)",
-                    e);
+                    "Failed to start a substitute thread for an event loop that is blocked in a" + " write, so its clients are stalled. Raise the process limit" + " (ulimit -u)", e);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.odradek.broker.net.loop;
 
-/// What is counted of an event loop.
+/// The counters of an event loop.
 public enum LoopWork {
-    /// Time in which it worked, or wanted to and had no processor.
+    /// Time spent running or waiting for a CPU.
     BUSY_NANOS,
-    /// Time in which it had nothing to do, or waited for a lock.
+    /// Time spent idle or waiting for a lock.
     IDLE_NANOS,
-    /// How often a connection had something to read.
+    /// The number of times that a connection had data to read.
     TURNS
 }

@@ -1,4 +1,4 @@
-/// The event loops: their number and roles, and the watchdog that gives a loop to another thread
+/// The event loops: their number and roles, and the watchdog that hands a loop to another thread
 /// when a detached call blocks. Start with `EventLoops`.
 @NullMarked
 package dev.odradek.broker.net.loop;

@@ -13,26 +13,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Looks host names up in place of the event loops, since that may take as long as a name server
-/// does. A name that is slow to be found keeps few others waiting.
+/// Resolves host names off the event loops, because a lookup may block on the name server. A slow
+/// lookup delays only the names that share its thread.
 @OwnedBy("its own monitor")
 final class HostLookup implements AutoCloseable {
     private static final int THREADS = 4;
 
-    // Made when the first name comes: many clusters have only addresses.
+    // The threads are created on the first lookup, because many clusters use only IP addresses.
     private final List<EventExecutor> threads = new ArrayList<>();
     private boolean closed;
 
-    /// Finds the addresses of a host, in the order they are to be tried.
+    /// Resolves the addresses of a host, in the order in which they should be tried.
     ///
-    /// @param host a name, or an address as text
-    /// @param found told once, on any thread, also the caller's; of none when there are none
+    /// @param host a host name or a literal IP address
+    /// @param found called once, on any thread including the caller's; with an empty list if the
+    ///   host cannot be resolved
     void find(String host, Consumer<List<InetAddress>> found) {
         try {
             found.accept(List.of(InetAddress.ofLiteral(host)));
             return;
         } catch (IllegalArgumentException _) {
-            // It is a name.
+            // The host is a name, not a literal address.
         }
         EventExecutor thread = thread(host);
         if (thread == null) {
@@ -46,7 +47,7 @@ final class HostLookup implements AutoCloseable {
         }
     }
 
-    /// Does not wait for what is being looked up.
+    /// Does not wait for lookups in progress.
     @Override
     public synchronized void close() {
         closed = true;
@@ -64,7 +65,7 @@ final class HostLookup implements AutoCloseable {
             threads.add(
                     new DefaultEventExecutor(task -> {
                         var thread = new FastThreadLocalThread(task, name);
-                        // A name server that never answers must not keep the process.
+                        // An unresponsive name server must not keep the process alive.
                         thread.setDaemon(true);
                         return thread;
                     }));

@@ -7,18 +7,18 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the handlers of a connection to another node together.
+/// Builds the channel pipeline of a connection to another node.
 ///
 /// ```
 /// socket -> FrameAssembler -> frames -> SocketConnection
-///                         \-- end, failures -> SocketConnection.Rim
+///                         \-- close, exceptions -> SocketConnection.LifecycleHandler
 /// ```
 final class PeerInitializer extends ChannelInitializer<Channel> {
     private final SocketConnection connection;
     private final ChannelGroup channels;
     private final @Nullable TlsServer tls;
 
-    /// @param tls the other side, where it speaks that
+    /// @param tls the TLS setup for the other node; null for plaintext
     PeerInitializer(SocketConnection connection, ChannelGroup channels, @Nullable TlsServer tls) {
         this.connection = connection;
         this.channels = channels;

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection to another node, from the first try to reach it.
+/// A connection to another node, starting with the first connection attempt.
 ///
 /// ```
-///   LOOKING UP -> CONNECTING --taken--> OPEN -> ENDED
-///                  ^     \---refused, or no way---^
-///                  \_ next address of the host
+///   RESOLVING -> CONNECTING --accepted--> OPEN -> CLOSED
+///                 ^     \--refused or unreachable--^
+///                 \_ next address of the host
 /// ```
 @OwnedBy("the connection's event loop")
 final class SocketConnection implements PeerConnection, FrameSink {
@@ -42,10 +42,10 @@ final class SocketConnection implements PeerConnection, FrameSink {
             LoggerFactory.getLogger("dev.odradek.broker.net.SocketConnection");
     private static final BugLog bugs = new BugLog(log);
 
-    /// No answer is longer. A buffer grows as bytes arrive, so that this bound costs nothing.
+    /// The maximum response size. Buffers grow as bytes arrive, so a high limit costs nothing.
     private static final int FRAME_BYTES_MAX = 1024 * 1024 * 1024;
 
-    /// ECONNREFUSED, as netty's epoll transport tells it.
+    /// ECONNREFUSED, as it appears in the messages of Netty's epoll transport.
     private static final String REFUSED_NATIVE = "(-111)";
 
     private static final String ANY_NATIVE = "error(-";
@@ -55,7 +55,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
     private final PeerEvents events;
     private final Clock clock;
 
-    /// What was sent before the connection was open.
+    /// Frames that were sent before the connection was open.
     private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
 
     private @Nullable Channel channel;
@@ -71,7 +71,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
         this.clock = clock;
     }
 
-    /// Tries the addresses one after another.
+    /// Tries the addresses in order until a connection succeeds.
     void open(Bootstrap bootstrap, List<InetAddress> addresses) {
         tryNext(bootstrap, new ArrayDeque<>(addresses), !addresses.isEmpty());
     }
@@ -108,21 +108,22 @@ final class SocketConnection implements PeerConnection, FrameSink {
 
     @Override
     public void onBroken(CloseReason reason, String detail) {
-        log.warn("Ending the connection to {}, which sent no frame: {}", address, detail);
+        log.warn("Closing the connection to {} after an invalid response frame: {}", address, detail);
         endItself(PeerEvents.Ending.RESET);
     }
 
-    /// Cuts the bytes of `made` into frames.
+    /// Returns the assembler that splits the bytes of `newChannel` into frames.
     FrameAssembler assembler(Channel made) {
         var reads = new ReadGate(made, clock, _ -> {});
         gate = reads;
-        // What arrives was asked for, and is bounded by whoever asks.
+        // The budget is unlimited, because only requested responses arrive and the requester bounds
+        // their size.
         FrameBudget.Share share =
                 new FrameBudget(Long.MAX_VALUE).share(FrameClass.Origin.CLUSTER, () -> {});
         return new FrameAssembler(clock, share, reads, this, FRAME_BYTES_MAX, FRAME_BYTES_MAX);
     }
 
-    /// Hears of the end of `made`, and of failures on the way.
+    /// Returns the handler that is notified when `newChannel` closes or fails.
     ChannelHandler rim(Channel made) {
         return new Rim(made);
     }
@@ -143,7 +144,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
             if (failure == null) {
                 opened(opening.channel());
             } else {
-                log.debug("No connection to {}: {}", address, failure.toString());
+                log.debug("Connection to {} could not be established: {}", address, failure.toString());
                 tryNext(bootstrap, left, allRefused && isRefusal(failure));
             }
         });
@@ -161,7 +162,8 @@ final class SocketConnection implements PeerConnection, FrameSink {
         events.onOpen();
     }
 
-    /// Nobody listens, as opposed to: nobody is there, or nobody answers.
+    /// Whether the connection was refused, as opposed to the host being unreachable or the attempt
+    /// timing out.
     private static boolean isRefusal(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         return failure instanceof ConnectException
@@ -176,7 +178,8 @@ final class SocketConnection implements PeerConnection, FrameSink {
             var _ = here.write(prefix, here.voidPromise());
             var _ = here.write(frame, here.voidPromise());
         } else {
-            // It would be copied on its way out anyhow.
+            // A heap buffer would be copied to direct memory anyway, so the length prefix shares
+            // that copy.
             ByteBuf whole = here.alloc().directBuffer(Integer.BYTES + length);
             whole.writeInt(length).writeBytes(frame);
             frame.release();
@@ -210,7 +213,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
         }
     }
 
-    /// The far end of the pipeline.
+    /// The last handler in the pipeline.
     private final class Rim extends ChannelInboundHandlerAdapter {
         private final Channel made;
 
@@ -228,7 +231,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause instanceof IOException) {
-                log.debug("The connection to {} failed: {}", address, cause.toString());
+                log.debug("Connection to {} failed: {}", address, cause.toString());
             } else {
                 bugs.report("communicating with " + address, cause);
             }

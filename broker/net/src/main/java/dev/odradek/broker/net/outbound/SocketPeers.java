@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Connections that this node opens to others, on the replication loops and the control loop.
+/// Opens connections from this node to other nodes, on the replication loops and the control loop.
 ///
-/// Threads: [#connect] is called from any; what it returns belongs to its loop.
+/// Threads: any thread may call [#connect]; the returned connection is confined to its event loop.
 public final class SocketPeers implements Peers, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketPeers");
 
-    /// An address that does not answer for so long cannot be reached.
+    /// The connect timeout, after which an address counts as unreachable.
     private static final int CONNECT_MS = 10_000;
 
     private final EventLoops loops;
@@ -47,7 +47,8 @@ public final class SocketPeers implements Peers, AutoCloseable {
         this.loops = loops;
         this.allocator = allocator;
         this.clock = clock;
-        // Accepted connections fill the loops from the first, so outgoing ones begin with the last.
+        // Accepted connections fill the loops from the first, so outbound connections start with
+        // the last.
         this.queues = loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
         this.handshakes = ConnectionLogs.limited(log, clock);
     }
@@ -62,7 +63,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
         return loops.queue(loops.control());
     }
 
-    /// The way to nodes that speak TLS.
+    /// Returns a view that connects with TLS.
     public Peers by(TlsEngines tls) {
         return new Peers() {
             @Override
@@ -100,13 +101,14 @@ public final class SocketPeers implements Peers, AutoCloseable {
                     try {
                         eventLoop.execute(() -> connection.open(bootstrap, found));
                     } catch (RejectedExecutionException _) {
-                        // The loop has ended, and its connections with it: nobody is left to tell.
+                        // The event loop has shut down and closed its connections, so no callback
+                        // is needed.
                     }
                 });
         return connection;
     }
 
-    /// Ends all connections; later ones end as soon as they are open.
+    /// Closes all connections. Connections that are opened later are closed immediately.
     @Override
     public void close() {
         channels.close().awaitUninterruptibly();

@@ -10,12 +10,12 @@ import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// Another node, on the other side of TLS.
+/// The TLS setup for connections to another node.
 ///
-/// @param log for failed handshakes
+/// @param log the log for failed handshakes
 record TlsServer(TlsEngines engines, PeerAddress address, RateLimitedLog log) {
 
-    /// Has everything that follows in the pipeline of a new connection go through TLS.
+    /// Adds TLS to the pipeline of a new connection, ahead of all handlers that are added later.
     void meet(Channel channel) {
         SslHandler tls = engines.connect(channel, address);
         channel.pipeline()
@@ -38,11 +38,7 @@ record TlsServer(TlsEngines engines, PeerAddress address, RateLimitedLog log) {
                 server.log.warn(
                         reason,
                         () ->
-                                "No connection to "
-                                        + server.address
-                                        + ": "
-                                        + detail
-                                        + "; the ssl.* settings of both nodes must fit");
+                                "Connection to " + server.address + " could not be established: " + detail + "; check that the ssl.* settings of both nodes are" + " compatible");
             }
         }
     }

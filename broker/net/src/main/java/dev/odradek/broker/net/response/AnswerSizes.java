@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.FileRegion;
 import io.netty.channel.MessageSizeEstimator;
 
-/// Counts stretches of files like bytes in memory, so that a client that does not take its answers
-/// is noticed either way.
+/// Counts file regions like bytes in memory, so that a client that does not read its responses is
+/// detected in both cases.
 public enum AnswerSizes implements MessageSizeEstimator, MessageSizeEstimator.Handle {
     INSTANCE;
 

@@ -18,22 +18,22 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The answers of one connection on their way into its channel, in order.
+/// Writes the responses of one connection to its channel, in order.
 ///
-/// What is in memory goes as it is; records in files go piece by piece, as fast as the client takes
-/// them: long stretches by sendfile, short ones are read. A piece that is not in the page cache is
-/// brought in by a worker while everything behind it waits, and nothing else does. [SendWindow]
-/// limits the bytes in memory that the socket has not accepted yet.
+/// Bytes in memory are written as they are. Records in files are sent in chunks, as fast as the
+/// client reads them: long ranges with sendfile, short ranges by copying. A chunk that is not in
+/// the page cache is loaded by a worker thread, which delays only the later data of this
+/// connection. [SendWindow] limits the bytes in memory that the socket has not accepted yet.
 ///
 /// ```
-///   answers -> [part, part, part ...] -> piece -- resident --> channel, until it has enough
-///                                          ^  |
-///                                  worker -+  +-- not resident: wait
+///   responses -> [part, part, part ...] -> chunk -- resident --> channel, while it is writable
+///                                            ^  |
+///                                    worker -+  +-- not resident: wait
 /// ```
 @OwnedBy("the connection's event loop")
 public final class AnswerStream {
-    /// What a worker is asked for at once. Longer than a piece, so that the reading of the next
-    /// goes on while this one is sent.
+    /// The amount that a worker loads at once. It is larger than a chunk, so that the next chunks
+    /// are being read while the current one is sent.
     private static final long LOAD_BYTES = 1024 * 1024;
 
     private final ByteBufAllocator allocator;
@@ -49,14 +49,15 @@ public final class AnswerStream {
     private boolean awaitsDrain;
     private boolean closed;
 
-    // How many parts were added, and how many of them are in the channel.
+    // The number of parts that were added, and the number of them that were written to the channel.
     private long added;
     private long written;
 
     private long diskNanos;
 
-    /// @param takesFiles whether the channel can send out of a file: TLS must see the bytes
-    /// @param loop runs a task on the connection's loop, also when that has ended
+    /// @param takesFiles whether the channel supports zero-copy transfer from files, which TLS does
+    ///   not
+    /// @param loop runs a task on the connection's event loop, even after the loop has shut down
     /// @param nanoTime the clock
     public AnswerStream(
             ByteBufAllocator allocator,
@@ -73,7 +74,7 @@ public final class AnswerStream {
         this.nanoTime = nanoTime;
     }
 
-    /// Puts an answer behind the others. [#pump] writes it.
+    /// Appends a response to the queue. [#pump] writes it.
     public void add(Answer answer) {
         if (closed) {
             discard(answer);
@@ -89,37 +90,37 @@ public final class AnswerStream {
         }
     }
 
-    /// How long the answers have waited for disks in all.
+    /// Returns the total time that responses have waited for disk reads.
     public long diskNanos() {
         return diskNanos;
     }
 
-    /// Where the last answer that was added ends, as [#written()] counts.
+    /// Returns the end position of the last added response, in the unit of [#written()].
     public long added() {
         return added;
     }
 
-    /// How far the answers are in the channel.
+    /// Returns the number of parts that have been written to the channel.
     public long written() {
         return written;
     }
 
-    /// Has `task` run once everything that was added is written.
+    /// Runs `task` once everything that was added has been written.
     public void whenWritten(Runnable task) {
         atEnd = task;
     }
 
-    /// Gives back what `answer` holds.
+    /// Releases the resources of `response`.
     public void discard(Answer answer) {
         answer.discard(allocator);
     }
 
-    /// Whether everything that was added is written.
+    /// Whether everything that was added has been written.
     public boolean isEmpty() {
         return waiting.isEmpty() && stretch == null;
     }
 
-    /// Bytes of the part that is being sent which are not written yet.
+    /// Returns the unwritten bytes of the part that is being sent.
     public long leftBytes() {
         if (stretch != null) {
             return stretch.leftBytes();
@@ -132,12 +133,12 @@ public final class AnswerStream {
         return window.holdsScarceMemory();
     }
 
-    /// Writes what can be written now, without a flush.
+    /// Writes as much as possible now, without flushing.
     ///
-    /// @param onReady told on the loop that it can go on, after it had to wait for a disk; null
-    ///   when that failed
-    /// @throws IOException when records cannot be read: part of the frame may be written, so the
-    ///   connection is of no use any more
+    /// @param onReady called on the event loop after a wait for the disk, with the read failure or
+    ///   with null on success
+    /// @throws IOException if records cannot be read; part of the frame may have been written, so
+    ///   the connection must be closed
     public void pump(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady)
             throws IOException {
         boolean hasRoom = true;
@@ -155,7 +156,8 @@ public final class AnswerStream {
         }
     }
 
-    /// The channel was flushed. Ends the batch now, or when the socket has accepted it.
+    /// Called after the channel was flushed. Ends the batch now, or when the socket has accepted
+    /// it.
     ///
     /// @param onReady called when the next batch can be written
     public void flushed(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady) {
@@ -217,15 +219,15 @@ public final class AnswerStream {
         return true;
     }
 
-    /// Records in memory are encoded with the response, and are no part of their own.
+    /// Records in memory are encoded with the response and never form a separate part.
     private static FileRecords inFile(RecordBytes records) {
         if (records instanceof FileRecords inFile) {
             return inFile;
         }
-        throw new IllegalArgumentException("no way to send records of " + records.getClass());
+        throw new IllegalArgumentException("Cannot send records of type " + records.getClass());
     }
 
-    /// The connection has ended: gives back everything.
+    /// Releases everything, after the connection has closed.
     public void close() {
         closed = true;
         waiting.forEach(Answer::release);

@@ -12,31 +12,32 @@ import java.io.EOFException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Records of an answer that lie in a file, sent piece by piece, in order.
+/// A range of a file that holds records of a response. It is sent in chunks, in order.
 ///
 /// ```
-/// position                  at            end
-///    |  handed to the channel | not yet      |
+/// position               nextPosition       end
+///    |  written to the channel | not yet     |
 /// ```
 @OwnedBy("the connection's event loop")
 public final class FileStretch {
-    /// From here on sendfile costs less than reading and writing.
+    /// From this size on, sendfile is cheaper than reading and writing.
     public static final int SENDFILE_BYTES_MIN = 32 * 1024;
 
-    /// The most that is handed to the channel at once: what was found in memory is sent soon
-    /// afterwards, while it still is there.
+    /// The maximum size of one write to the channel. It is small enough that data found in the page
+    /// cache is still there when it is sent.
     static final int PIECE_BYTES = 256 * 1024;
 
     private final FileRecords records;
     private final boolean whole;
     private final long end;
     private long at;
-    // So that a probe that always says no does not keep it from being sent.
+    // The position of the last load. It ensures progress even if the residency probe always reports
+    // false.
     private long loadedAt = -1;
-    // The stretch itself holds one share, each piece that the channel has another.
+    // The reference count: one for this object, plus one for each chunk that the channel holds.
     private int shares = 1;
 
-    /// @param records owned by the stretch
+    /// @param records ownership passes to this object
     FileStretch(FileRecords records) {
         this.records = records;
         this.whole = records.sizeBytes() < SENDFILE_BYTES_MIN;
@@ -48,41 +49,41 @@ public final class FileStretch {
         return records.lease();
     }
 
-    /// Where the next piece begins.
+    /// Returns the file position of the next chunk.
     long at() {
         return at;
     }
 
-    /// Bytes not handed out yet.
+    /// Returns the number of bytes that have not been handed to the channel yet.
     long leftBytes() {
         return end - at;
     }
 
-    /// Whether it is long enough that its reader probably wants what follows it, too.
+    /// Whether the range is long enough that its reader will probably also fetch what follows it.
     boolean isLong() {
         return !whole;
     }
 
-    /// Notes that the next piece has been brought into memory just now.
+    /// Records that the next chunk has just been loaded into memory.
     void loaded() {
         loadedAt = at;
     }
 
-    /// The largest size of the next piece.
+    /// Returns the maximum size of the next chunk.
     int nextBytes() {
         return (int) Math.min(PIECE_BYTES, end - at);
     }
 
-    /// Whether the pieces are read into buffers instead of being sent from the file.
+    /// Whether chunks are copied into buffers instead of being sent from the file.
     ///
-    /// @param takesFiles whether the channel can send out of a file
+    /// @param takesFiles whether the channel supports zero-copy transfer from files
     boolean isCopied(boolean takesFiles) {
         return whole || !takesFiles || records.lease().file().channel() == null;
     }
 
-    /// Reads the next `bytes`; null if that would have to wait for a disk.
+    /// Reads the next `bytes` bytes. Returns null if that would block on the disk.
     ///
-    /// @throws IOException when they cannot be read
+    /// @throws IOException if they cannot be read
     @Nullable ByteBuf nextCopy(ByteBufAllocator allocator, int bytes) throws IOException {
         ByteBuf piece = at == loadedAt ? read(allocator, bytes) : readResident(allocator, bytes);
         if (piece != null) {
@@ -91,7 +92,7 @@ public final class FileStretch {
         return piece;
     }
 
-    /// The next piece for `sendfile`; null if that would have to wait for a disk.
+    /// Returns the next chunk for `sendfile`, or null if sending it would block on the disk.
     @Nullable RecordsRegion nextRegion() throws IOException {
         int bytes = nextBytes();
         DiskFile file = records.lease().file();
@@ -118,7 +119,7 @@ public final class FileStretch {
         }
     }
 
-    /// Gives a share back; the last closes the stretch.
+    /// Releases one reference. The last one releases the records.
     void release() {
         shares--;
         if (shares == 0) {
@@ -133,11 +134,7 @@ public final class FileStretch {
             int read = file.read(bytes.internalNioBuffer(0, size), at);
             if (read != size) {
                 throw new EOFException(
-                        file.path()
-                                + " ends "
-                                + (size - read)
-                                + " bytes before byte "
-                                + (at + size));
+                        "Unexpected end of file " + file.path() + ": it ends " + (size - read) + " bytes before position " + (at + size));
             }
             return bytes.writerIndex(size);
         } catch (IOException | RuntimeException | Error e) {

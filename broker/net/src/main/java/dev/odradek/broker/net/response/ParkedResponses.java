@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps encoded responses on the heap while [ResponseBudget] is used up. Large responses with the
-/// same content share one copy: thousands of clients that request the metadata of all topics get
-/// the same bytes, except for the correlation ID.
+/// Keeps encoded responses on the heap while [ResponseBudget] is exhausted. Large responses with
+/// the same content share one copy: thousands of clients that request the metadata of all topics
+/// get the same bytes, except for the correlation ID.
 ///
 /// Thread-safe.
 public final class ParkedResponses {
@@ -48,7 +48,7 @@ public final class ParkedResponses {
         return usedBytes.get() > limitBytes + limitBytes / 2;
     }
 
-    /// Copies a part of a response. The caller keeps `part`.
+    /// Copies a part of a response. The caller keeps ownership of `part`.
     Copy park(ByteBuf part) {
         int size = part.readableBytes();
         if (size < SHARED_BYTES_MIN) {

@@ -3,14 +3,14 @@ package dev.odradek.broker.net.response;
 import dev.odradek.broker.net.frame.DirectMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits the direct memory that all connections together use for responses, beyond the few KiB
-/// that each may always use. Nothing waits for this budget: without it a connection sends in
-/// smaller pieces.
+/// Limits the total direct memory that connections use for responses, beyond the few KiB that each
+/// may always use. No connection waits for this budget: if it is exhausted, a connection sends
+/// smaller chunks.
 ///
-/// Half of it is only for connections that have proved to be fast, so that slow consumers cannot
-/// reduce the throughput of followers and fast consumers.
+/// Half of it is reserved for connections that have proved to be fast, so that slow consumers
+/// cannot reduce the throughput of followers and fast consumers.
 ///
-/// Thread-safe, without a lock.
+/// Thread-safe and lock-free.
 public final class ResponseBudget {
     private final long limitBytes;
     private final ParkedResponses parked;
@@ -22,7 +22,7 @@ public final class ResponseBudget {
         this.parked = new ParkedResponses(parkedBytesMax);
     }
 
-    /// The budget for the direct memory and the heap of this JVM.
+    /// Returns a budget that is sized for the direct memory and the heap of this JVM.
     public static ResponseBudget ofThisJvm() {
         return new ResponseBudget(
                 DirectMemory.responseBytes(), Runtime.getRuntime().maxMemory() / 4);
@@ -36,7 +36,7 @@ public final class ResponseBudget {
         return usedBytes.get();
     }
 
-    /// The place of encoded responses that do not fit this budget.
+    /// Returns the store for encoded responses that do not fit in this budget.
     public ParkedResponses parked() {
         return parked;
     }

@@ -8,19 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The memory of one connection's responses: encoded responses that are queued, and the batch of
-/// bytes that is in the channel. The next batch is read when the socket has accepted the last.
+/// Accounts for the memory of one connection's responses: the encoded responses that are queued,
+/// and the batch of bytes that is in the channel. The next batch is read once the socket has
+/// accepted the previous one.
 ///
-/// A batch has [#BASE_BYTES], and up to [#BATCH_BYTES_MAX] as far as [ResponseBudget] allows.
-/// Records that are sent by `sendfile` take no memory and do not count.
+/// A batch may always hold [#BASE_BYTES], and up to [#BATCH_BYTES_MAX] as far as [ResponseBudget]
+/// allows. Records that are sent with `sendfile` use no memory and do not count.
 @OwnedBy("the connection's event loop")
 public final class SendWindow {
-    /// Fits a buffer of 8 KiB after encryption.
+    /// Fits in a buffer of 8 KiB after encryption.
     static final int BASE_BYTES = 8000;
 
     static final int BATCH_BYTES_MAX = 256 * 1024;
 
-    /// Queued responses up to this size together are not charged.
+    /// Queued responses up to this total size are not charged.
     private static final int FREE_QUEUED_BYTES = 4 * 1024;
 
     private static final int LEASE_BYTES_MIN = 32 * 1024;
@@ -48,10 +49,11 @@ public final class SendWindow {
         this.budget = budget;
     }
 
-    /// Charges an encoded response, or moves it to the heap if the budget is used up.
+    /// Charges an encoded response, or moves it to the heap if the budget is exhausted.
     ///
-    /// @return the parts to queue in place of `parts`
-    /// @throws OutOfMemoryError if there is no room on the heap either; the caller keeps `parts`
+    /// @return the parts to queue instead of `parts`
+    /// @throws OutOfMemoryError if there is no room on the heap either; the caller keeps ownership
+    ///   of `parts`
     List<FramePart> admit(List<FramePart> parts) {
         long encodedBytes = 0;
         for (FramePart part : parts) {
@@ -74,8 +76,7 @@ public final class SendWindow {
     private List<FramePart> park(List<FramePart> parts, long encodedBytes) {
         if (encodedBytes > BATCH_BYTES_MAX && !isFast() && budget.parked().isFull()) {
             throw new OutOfMemoryError(
-                    "responses that clients have not read take %d bytes of the heap"
-                            .formatted(budget.parked().usedBytes()));
+                    "responses that clients have not read occupy %d bytes of the heap".formatted(budget.parked().usedBytes()));
         }
         if (parked.isEmpty()) {
             parked = new ArrayList<>();
@@ -98,12 +99,13 @@ public final class SendWindow {
         return copies;
     }
 
-    /// Whether the connection has responses on the heap while too many others have, too.
+    /// Whether the connection has responses on the heap while the total of such responses is above
+    /// its limit.
     boolean holdsScarceMemory() {
         return !parked.isEmpty() && budget.parked().isAboveLimit();
     }
 
-    /// All queued responses are in the channel.
+    /// Called when all queued responses have been written to the channel.
     void onQueueEmpty() {
         freeQueuedBytes = 0;
         dequeuedBytes += queuedBytes;
@@ -114,7 +116,7 @@ public final class SendWindow {
         }
     }
 
-    /// Makes room for the next piece of the batch.
+    /// Reserves room for the next chunk of the batch.
     ///
     /// @return how many of `wantedBytes` may be written now; 0 if the batch is full
     int room(long wantedBytes) {
@@ -138,7 +140,8 @@ public final class SendWindow {
         return batchBytes >= BASE_BYTES || leasedBytes > 0 || dequeuedBytes > 0;
     }
 
-    /// The socket has accepted the whole batch, after the connection waited `waitedNanos` for it.
+    /// Called when the socket has accepted the whole batch, after the connection waited
+    /// `waitedNanos` for it.
     void onDrained(long waitedNanos) {
         fastBytes = waitedNanos > SLOW_BATCH_NANOS ? 0 : fastBytes + batchBytes;
         budget.release(leasedBytes + dequeuedBytes);

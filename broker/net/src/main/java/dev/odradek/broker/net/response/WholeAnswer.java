@@ -13,14 +13,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// An answer with its records, for whoever takes it without a socket.
+/// Reads a response, including its records, into memory for callers that have no socket.
 public final class WholeAnswer {
     private WholeAnswer() {}
 
-    /// Reads all of it, which may wait for a disk, and gives back what it held.
+    /// Reads the whole response and releases its resources. May block on the disk.
     ///
-    /// @return header and body, in the heap
-    /// @throws IOException when its records cannot be read
+    /// @return the header and body, in a heap buffer
+    /// @throws IOException if the records cannot be read
     public static ByteBuf read(Answer answer) throws IOException {
         ByteBuf frame = Unpooled.buffer();
         List<FramePart> parts = answer.encode(UnpooledByteBufAllocator.DEFAULT);
@@ -49,10 +49,10 @@ public final class WholeAnswer {
                 inFile.lease().file().read(bytes, inFile.position());
                 frame.writeBytes(bytes.flip());
             }
-            default -> throw new IllegalStateException("records in " + records.getClass());
+            default -> throw new IllegalStateException("Unsupported records type " + records.getClass());
         }
         if (frame.writerIndex() != end) {
-            throw new IOException("the log was cut while it was read; try again");
+            throw new IOException("the log was truncated while it was being read; try again");
         }
     }
 }

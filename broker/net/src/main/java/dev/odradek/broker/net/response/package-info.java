@@ -1,5 +1,5 @@
-/// Writes responses to a socket within a shared memory budget, sending records straight from their
-/// files where possible. Start with `AnswerStream`.
+/// Writes responses to a socket within a shared memory budget, sending records directly from their
+/// files where possible. Start with `ResponseStream`.
 @NullMarked
 package dev.odradek.broker.net.response;
 

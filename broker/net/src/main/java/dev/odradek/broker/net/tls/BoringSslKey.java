@@ -40,7 +40,8 @@ enum BoringSslKey {
         this.curve = curve;
     }
 
-    /// The type of the key that `chain` certifies; null if a BoringSSL peer might reject the chain.
+    /// Returns the type of the key that `chain` certifies, or null if a BoringSSL peer might reject
+    /// the chain.
     static @Nullable BoringSslKey of(List<X509Certificate> chain) {
         X509Certificate leaf = chain.getFirst();
         boolean[] usage = leaf.getKeyUsage();

@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The handshakes in which BoringSSL accepts and rejects the same as the JDK's engine. All others
-/// are left to the JDK. Immutable.
+/// Describes the handshakes for which BoringSSL accepts and rejects the same peers as the JDK's
+/// engine. All other handshakes use the JDK. Immutable.
 ///
-/// Netty can restrict BoringSSL's groups and its cipher suites of TLS 1.2, but neither its
-/// signature schemes nor its suites of TLS 1.3. Numbers are IANA code points.
+/// Netty can restrict BoringSSL's groups and its TLS 1.2 cipher suites, but neither its signature
+/// schemes nor its TLS 1.3 suites. Numbers are IANA code points.
 final class BoringSslProfile {
     private static final int TLS_1_2 = 0x0303;
     private static final int TLS_1_3 = 0x0304;
@@ -66,9 +66,9 @@ final class BoringSslProfile {
                         : List.of();
     }
 
-    /// @param enabled what the JDK's engine enables in this role
-    /// @param verifiesPeers whether peers present certificates: always to a client
-    /// @return null if every handshake is left to the JDK
+    /// @param enabled the parameters that the JDK's engine enables in this role
+    /// @param verifiesPeers whether peers present certificates, which is always true for a client
+    /// @return null if every handshake must use the JDK
     static @Nullable BoringSslProfile of(
             Credentials credentials, ClientHello enabled, boolean verifiesPeers) {
         List<List<X509Certificate>> chains = credentials.chains();
@@ -99,7 +99,7 @@ final class BoringSslProfile {
                 && inCertificates.containsAll(type.legacySchemes);
     }
 
-    /// Whether BoringSSL is the server for a client that sent `hello`.
+    /// Whether BoringSSL should handle the server side for a client that sent `hello`.
     boolean serves(ClientHello hello) {
         if (key == null || disjoint(groups, hello.groups())) {
             return false;

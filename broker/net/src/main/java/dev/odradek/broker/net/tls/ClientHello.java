@@ -30,7 +30,7 @@ record ClientHello(
     private static final int SUPPORTED_VERSIONS = 43;
     private static final int SIGNATURE_ALGORITHMS_CERT = 50;
 
-    /// Whether `input` is the beginning of a handshake record whose remainder is still to come.
+    /// Whether `input` is the beginning of a handshake record whose remainder has not arrived yet.
     static boolean isIncomplete(ByteBuf input) {
         int start = input.readerIndex();
         if (input.isReadable() && input.getByte(start) != HANDSHAKE_RECORD) {
@@ -63,9 +63,9 @@ record ClientHello(
 
     private static ClientHello parseBody(ByteBuf body) {
         List<Integer> versions = List.of(body.readUnsignedShort());
-        vector8(body.skipBytes(RANDOM_BYTES)); // session id
+        vector8(body.skipBytes(RANDOM_BYTES)); // Skip the session ID.
         List<Integer> suites = codePoints(vector16(body));
-        vector8(body); // compression methods
+        vector8(body); // Skip the compression methods.
         List<Integer> groups = List.of();
         List<Integer> schemes = List.of();
         List<Integer> certificateSchemes = null;

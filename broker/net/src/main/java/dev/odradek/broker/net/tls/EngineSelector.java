@@ -25,8 +25,9 @@ final class EngineSelector extends ByteToMessageDecoder {
     private final long deadlineMs;
     private @Nullable Future<?> timeout;
 
-    /// @param handlers is given null if the first record is not a whole ClientHello
-    /// @param timeoutMs for the whole handshake, from now
+    /// @param handlers creates the handler; receives null if the first record is not a complete
+    ///   ClientHello
+    /// @param timeoutMs the timeout for the whole handshake, starting now
     EngineSelector(
             Function<@Nullable ClientHello, SslHandler> handlers, Clock clock, long timeoutMs) {
         this.handlers = handlers;

@@ -36,7 +36,7 @@ final class ExpiringContext<C> {
         this.context = factory.apply(tracker);
     }
 
-    /// The context for a handshake that begins now.
+    /// Returns the context for a handshake that starts now.
     C current() {
         if (clock.wallMs() > tracker.earliestExpiryMs.get()) {
             var nextTracker = new ExpiryTracker(trust, clock);
@@ -53,7 +53,7 @@ final class ExpiringContext<C> {
         ReferenceCountUtil.release(context);
     }
 
-    /// Called by handshake workers.
+    /// Tracks the earliest expiry of the accepted certificates. Called on handshake worker threads.
     private static final class ExpiryTracker extends ForwardingTrust {
         private final AtomicLong earliestExpiryMs = new AtomicLong(Long.MAX_VALUE);
         private final Clock clock;
@@ -69,7 +69,8 @@ final class ExpiringContext<C> {
             validation.run();
             for (X509Certificate certificate : chain) {
                 long expiryMs = certificate.getNotAfter().toInstant().toEpochMilli();
-                // One that had expired before is a trust anchor, or not part of the valid path.
+                // A certificate that had already expired is a trust anchor, or is not part of the
+                // validated path.
                 if (expiryMs >= startMs) {
                     earliestExpiryMs.accumulateAndGet(expiryMs, Math::min);
                 }

@@ -10,14 +10,17 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the versions, cipher suites, groups and signature schemes that the JDK's engine enables.
+/// Determines the versions, cipher suites, groups and signature schemes that the JDK's engine
+/// enables.
 ///
 /// No API reports the effect of `jdk.tls.disabledAlgorithms` on groups and schemes, and its rules
-/// change between JDK updates. The ClientHello of the JDK's own engine lists exactly what is left.
+/// change between JDK updates. The ClientHello of the JDK's own engine lists exactly what remains
+/// enabled.
 final class JvmTlsPolicy {
     private static final Set<String> PROPERTY_PREFIXES = Set.of("jdk.tls.", "jsse.");
 
-    /// System properties that show in a ClientHello, or concern features that BoringSSL lacks.
+    /// System properties whose effect is visible in a ClientHello, or that concern features that
+    /// BoringSSL lacks.
     private static final Set<String> UNDERSTOOD_PROPERTIES =
             Set.of(
                     "jdk.tls.namedGroups",
@@ -31,8 +34,9 @@ final class JvmTlsPolicy {
 
     private JvmTlsPolicy() {}
 
-    /// Whether [#enabledBy] covers all that the JVM is configured to do. It does not with other
-    /// security providers in front, as in FIPS mode, or with other JSSE system properties.
+    /// Whether [#enabledBy] reflects the JVM's entire TLS configuration. It does not if other
+    /// security providers take precedence, as in FIPS mode, or if other JSSE system properties are
+    /// set.
     static boolean isUnderstood() {
         return Security.getProviders()[0].getName().equals("SUN")
                 && System.getProperties().stringPropertyNames().stream()
@@ -40,9 +44,9 @@ final class JvmTlsPolicy {
                         .allMatch(UNDERSTOOD_PROPERTIES::contains);
     }
 
-    /// What an engine with these parameters enables, in order of preference.
+    /// Returns what an engine with these parameters enables, in order of preference.
     ///
-    /// @return null if the JDK cannot offer them as a client
+    /// @return null if the JDK cannot offer these parameters as a client
     static @Nullable ClientHello enabledBy(SSLParameters parameters, JdkEngines engines) {
         SSLEngine probe = engines.client("", -1);
         probe.setSSLParameters(parameters);

@@ -7,7 +7,7 @@ import java.util.Map;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Rejects certificates that are signed with a scheme that the JVM disables. The JDK's trust
-/// manager asks the engine for the enabled schemes, and netty's engine reports a fixed list.
+/// manager queries the engine for the enabled schemes, but Netty's engine reports a fixed list.
 final class SignatureCheckingTrust extends ForwardingTrust {
     /// The algorithms of that list that [BoringSslProfile] does not require to be enabled.
     private static final Map<String, Integer> OPTIONAL_SCHEMES =

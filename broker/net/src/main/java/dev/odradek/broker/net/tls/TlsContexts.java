@@ -17,12 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The contexts of both engines for one set of credentials, as a server or as a client. The JDK's
-/// defines the behaviour; BoringSSL's exists where it can do the same.
+/// context defines the behavior; a BoringSSL context exists only where it behaves the same.
 @OwnedBy("the monitor of TlsEngines")
 final class TlsContexts {
     private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
 
-    /// Netty's engine tells the trust manager to accept no other signatures on certificates.
+    /// The issuer key types that BoringSSL can be used with. Netty's engine makes the trust manager
+    /// reject certificates with other signatures.
     private static final Set<String> BORING_SSL_ISSUER_KEYS = Set.of("RSA", "EC");
 
     private final Credentials credentials;
@@ -45,7 +46,7 @@ final class TlsContexts {
                 role == Role.CLIENT
                         || credentials.settings().clientAuth() != TlsSettings.ClientAuth.NONE;
         X509ExtendedTrustManager trust = credentials.standardTrustManager();
-        // A certificate may be revoked at any time, and only a full handshake finds out.
+        // A certificate may be revoked at any time, and only a full handshake detects that.
         if (trust == null || (verifiesPeers && Credentials.isRevocationChecked())) {
             jdk = null;
             boringSsl = null;
@@ -59,7 +60,8 @@ final class TlsContexts {
         boringSsl = profile == null ? null : boringSsl(credentials, role, profile, trust, clock);
     }
 
-    /// Whether neither the settings nor the JVM ask for anything that only the JDK can do.
+    /// Whether neither the settings nor the JVM require anything that only the JDK's engine
+    /// supports.
     private static boolean allowsBoringSsl(Credentials credentials) {
         TlsSettings settings = credentials.settings();
         return settings.usesStandardProviders()
@@ -108,17 +110,19 @@ final class TlsContexts {
         }
     }
 
-    /// The JDK's engines for a handshake that begins now.
+    /// Returns the JDK's engines for a handshake that starts now.
     JdkEngines jdk() {
         return jdk == null ? new JdkEngines(credentials) : jdk.current();
     }
 
-    /// BoringSSL's context for a handshake that begins now; null if there is none.
+    /// Returns the BoringSSL context for a handshake that starts now, or null if BoringSSL is not
+    /// used.
     @Nullable SslContext boringSsl() {
         return boringSsl == null ? null : boringSsl.context().current();
     }
 
-    /// The same for a client that sent `hello`; null if the JDK must serve it.
+    /// Returns the BoringSSL context for a client that sent `hello`, or null if the JDK's engine
+    /// must serve it.
     @Nullable SslContext boringSslFor(ClientHello hello) {
         return boringSsl != null && boringSsl.profile().serves(hello) ? boringSsl() : null;
     }

@@ -28,25 +28,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// The TLS engines of one listener, and of connections to the listener of that name on other nodes.
-/// Each connection uses BoringSSL if that behaves like the JDK's engine for it, see
-/// [BoringSslProfile], and the JDK's engine otherwise.
+/// The TLS engines of one listener, and of connections to the same listener on other nodes. Each
+/// connection uses BoringSSL if that behaves like the JDK's engine for it (see [BoringSslProfile]),
+/// and the JDK's engine otherwise.
 ///
-/// Thread-safe: connections may begin on any event loop while certificates are replaced. Those that
-/// exist keep what they began with.
+/// Thread-safe: connections may start on any event loop while certificates are being replaced.
+/// Existing connections keep the certificates that they started with.
 public final class TlsEngines {
-    /// As long as a client may pause within a request.
+    /// The handshake timeout. It equals the time for which a client may stall within a request.
     private static final long HANDSHAKE_MS = 30_000;
 
-    /// A loop that ends may never come to it.
+    /// Bounds the wait for an event loop, which may never run the task if it is shutting down.
     private static final long TURN_MS_MAX = 1_000;
 
-    /// So rarely at most does a loop do a quick part itself: many handshakes at once must not keep
-    /// other connections waiting.
+    /// The minimum interval between handshake tasks that run directly on an event loop, so that a
+    /// burst of handshakes does not delay other connections.
     private static final long QUICK_EVERY_NANOS = 1_000_000;
 
-    /// So much of an answer is encrypted into one buffer: a buffer, a promise and a write for each
-    /// record of 16 KiB cost more than to gather it. Not for the JDK, which gathers on the heap.
+    /// The amount of response data that is encrypted into one buffer. Coalescing is cheaper than a
+    /// buffer, a promise and a write for each 16 KiB record. Not used with the JDK's engine, which
+    /// coalesces on the heap.
     private static final int GATHERED_BYTES = 128 * 1024;
 
     private final @Nullable TlsListener listener;
@@ -54,7 +55,7 @@ public final class TlsEngines {
     private final WorkerPool workers;
     private final Clock clock;
     private final AtomicLong quickAtNanos;
-    // Guarded by this: a context that was replaced is released at once.
+    // Guarded by this, because a replaced context is released immediately.
     private @Nullable TlsContexts server;
     private @Nullable TlsContexts client;
     private boolean isQuick;
@@ -62,9 +63,9 @@ public final class TlsEngines {
     /// Nodes with which a BoringSSL handshake failed. Guarded by this.
     private final Set<PeerAddress> jdkPeers = new HashSet<>();
 
-    /// @param workers carry the costly parts of handshakes
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException when no engine can do what
-    ///   the settings say
+    /// @param workers run the expensive parts of handshakes
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if no engine supports the
+    ///   settings
     public TlsEngines(TlsListener listener, WorkerPool workers, Clock clock) {
         this.listener = listener;
         this.plugged = null;
@@ -72,15 +73,16 @@ public final class TlsEngines {
         this.clock = clock;
         this.quickAtNanos = new AtomicLong(clock.nanoTime());
         if (JvmTlsPolicy.isUnderstood()) {
-            // Loads the native library while this thread determines the JVM's policy.
+            // Load the native library in the background while this thread determines the JVM's
+            // policy.
             workers.execute(OpenSsl::isAvailable);
         }
         listener.follow(credentials -> use(listener.use(), credentials));
     }
 
-    /// Engines that a class of the user's makes.
+    /// Uses the engines of a custom engine factory.
     ///
-    /// @param workers as above
+    /// @param workers run the expensive parts of handshakes
     public TlsEngines(PluggedEngines plugged, WorkerPool workers, Clock clock) {
         this.listener = null;
         this.plugged = plugged;
@@ -89,19 +91,21 @@ public final class TlsEngines {
         this.quickAtNanos = new AtomicLong(clock.nanoTime());
     }
 
-    /// Who those are that connect here.
+    /// Returns the resolver for the principals of clients.
     public ClientNames names() {
         return listener == null ? requireNonNull(plugged).names() : listener.names();
     }
 
-    /// The first handler of an accepted connection: it selects the engine by the ClientHello.
+    /// Returns the first handler of an accepted connection, which selects the engine based on the
+    /// ClientHello.
     public ChannelHandler acceptor(Channel channel) {
         return plugged == null
                 ? new EngineSelector(hello -> accept(channel, hello), clock, HANDSHAKE_MS)
                 : accept(channel);
     }
 
-    /// Encrypts an accepted connection with the engine that can serve any client.
+    /// Returns the TLS handler for an accepted connection, using the engine that can serve any
+    /// client.
     public synchronized SslHandler accept(Channel channel) {
         if (plugged != null) {
             return channel.remoteAddress() instanceof InetSocketAddress client
@@ -122,7 +126,7 @@ public final class TlsEngines {
         return tuned(context.newHandler(channel.alloc(), isQuick ? quickTasks(loop) : tasks(loop)));
     }
 
-    /// Encrypts a connection to another node.
+    /// Returns the TLS handler for a connection to another node.
     public synchronized SslHandler connect(Channel channel, PeerAddress address) {
         String host = address.host();
         int port = address.port();
@@ -139,10 +143,10 @@ public final class TlsEngines {
     }
 
     /// Records a failed handshake with another node. A client cannot know the server's key or
-    /// cipher suites in advance, so the JDK's engine is tried after BoringSSL. If that fails too,
+    /// cipher suites in advance, so the JDK's engine is tried after BoringSSL. If that also fails,
     /// the engine was not the cause, and BoringSSL is tried again.
     ///
-    /// @return whether the next connection tries the JDK's engine in place of `failed`
+    /// @return whether the next connection tries the JDK's engine instead of `failed`
     public synchronized boolean fallBack(PeerAddress address, SSLEngine failed) {
         if (plugged == null && failed instanceof ReferenceCountedOpenSslEngine) {
             jdkPeers.add(address);
@@ -164,8 +168,9 @@ public final class TlsEngines {
         return boringSsl;
     }
 
-    /// Kafka and BoringSSL reject renegotiation, which could change the peer's identity. The JDK
-    /// has no switch for one engine, but cannot begin a handshake without cipher suites.
+    /// Disables renegotiation, which could change the peer's identity and which Kafka and BoringSSL
+    /// reject. The JDK has no per-engine switch, but cannot start a handshake without cipher
+    /// suites.
     private static SslHandler withoutRenegotiation(SslHandler jdk) {
         SSLEngine engine = jdk.engine();
         jdk.handshakeFuture()
@@ -178,8 +183,9 @@ public final class TlsEngines {
         return jdk;
     }
 
-    /// Takes the next task only when the loop has gone on with the handshake of the one before, so
-    /// that many handshakes at once never make a long queue there, on which other connections wait.
+    /// Returns an executor for handshake tasks. A worker takes its next task only after the event
+    /// loop has resumed the previous handshake, so that a burst of handshakes never builds a long
+    /// queue that delays other connections.
     private Executor tasks(EventLoop loop) {
         return task -> {
             try {
@@ -193,7 +199,8 @@ public final class TlsEngines {
         };
     }
 
-    /// One at a time on the loop itself: to change threads twice would cost more than the task.
+    /// Returns an executor that runs cheap tasks directly on the event loop, at a limited rate,
+    /// because two thread handoffs would cost more than the task.
     private Executor quickTasks(EventLoop loop) {
         Executor others = tasks(loop);
         return task -> {
@@ -213,7 +220,7 @@ public final class TlsEngines {
             loop.execute(reached::countDown);
             var _ = reached.await(TURN_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
-            // The loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -12,12 +12,12 @@ import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Stands behind TLS, and lets nothing through but what comes after a handshake that has succeeded
-/// with somebody who is welcome. Where the handshake fails, TLS itself tells the other side and
-/// closes the connection.
+/// Follows the TLS handler in the pipeline, and passes data on only after the handshake has
+/// succeeded and the peer has been accepted. If the handshake fails, the TLS handler itself alerts
+/// the peer and closes the connection.
 @OwnedBy("the connection's event loop")
 public final class TlsHandshake extends ChannelInboundHandlerAdapter {
-    /// What engines say of bytes that are no TLS at all.
+    /// Parts of the messages with which engines report input that is not TLS.
     private static final List<String> NO_TLS =
             List.of("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "not an SSL/TLS record");
 
@@ -32,11 +32,13 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     /// Called on the event loop.
     public interface Listener {
-        /// @return why the other side is not welcome all the same, for people; null when it is
+        /// @return the reason to reject the peer despite the successful handshake, for the log;
+        ///   null to accept it
         @Nullable String onSuccess();
 
-        /// @param reason LOST when the other side went away, TOO_SLOW when it did not go on
-        /// @param detail for people
+        /// @param reason LOST if the peer disconnected, TOO_SLOW if the handshake timed out,
+        ///   otherwise AUTHENTICATION
+        /// @param detail the reason to log
         void onFailure(CloseReason reason, String detail);
     }
 
@@ -71,7 +73,8 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
         listener.onFailure(reason, detail);
     }
 
-    /// The request of a client who is refused may come together with the end of its handshake.
+    /// Drops data from a rejected client, whose request may arrive together with the end of its
+    /// handshake.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (state == State.WELCOME) {
@@ -84,7 +87,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (state != State.REFUSED) {
-            // The decoder wraps what its engine throws.
+            // The decoder wraps the exceptions of its engine.
             context.fireExceptionCaught(
                     cause.getCause() instanceof IOException broken ? broken : cause);
         }
@@ -107,7 +110,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
         }
         String message = String.valueOf(root.getMessage());
         return NO_TLS.stream().anyMatch(message::contains)
-                ? "what it sends is not TLS"
-                : "the TLS handshake failed: " + message;
+                ? "SSL handshake failed: the peer did not send a TLS record"
+                : "SSL handshake failed: " + message;
     }
 }
