@@ -2,12 +2,12 @@ package kafka;
 
 import dev.odradek.broker.Main;
 
-/// Starts a node. Apache Kafka's `kafka-server-stop.sh`, and whoever else stops or watches a node,
-/// greps the process table for this name between blanks; everything else is in [Main].
+/// Starts a node by delegating to [Main]. Apache Kafka's `kafka-server-stop.sh`, and other tools
+/// that stop or monitor a node, search the process table for this class name surrounded by spaces.
 public final class Kafka {
     private Kafka() {}
 
-    /// @param args as [Main#main] takes them
+    /// @param args see [Main#main]
     public static void main(String[] args) {
         Main.main(args);
     }

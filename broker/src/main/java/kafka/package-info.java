@@ -1,5 +1,5 @@
-/// The class name under which scripts and people look for a Kafka node among the Java processes of
-/// a machine.
+/// Provides the class name by which scripts and operators find a Kafka node among the Java
+/// processes of a machine.
 ///
 /// Threads: none.
 @NullMarked

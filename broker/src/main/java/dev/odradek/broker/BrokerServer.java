@@ -38,15 +38,15 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The role `broker` of a node: the order of its parts, and the steps by which it joins and leaves
+/// The `broker` role of a node: the order of its parts, and the steps by which it joins and leaves
 /// the cluster.
 final class BrokerServer {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
 
     private static final long CONTROLLED_SHUTDOWN_MS_MAX = 30_000;
 
-    /// How long clients wait for a broker that is starting. Without a majority of the controllers
-    /// the start never ends, and they have other brokers to try.
+    /// How long clients wait in the backlog of a starting broker before they are disconnected.
+    /// Without a controller quorum, startup never completes, and clients can try other brokers.
     private static final long BACKLOG_MS = 3_000;
 
     private final NodeContext node;
@@ -59,9 +59,9 @@ final class BrokerServer {
     private final TelemetryPart telemetry;
     private final NodeParts parts;
 
-    /// Opens the logs. Nothing is served or sent before [#start()].
+    /// Opens the logs. Nothing is served or sent before [#start()] is called.
     ///
-    /// @param unusable log directories that cannot be used, with the reason
+    /// @param unusable the log directories that cannot be used, with the reason for each
     BrokerServer(
             NodeContext node,
             ControllerClient controller,
@@ -80,7 +80,7 @@ final class BrokerServer {
                         authorization::creatable,
                         name -> plugins.assignor(node.config(), name));
 
-        // Parts that others are built from.
+        // These parts are dependencies of the others.
         this.logs = new LogsPart(node, unusable);
         this.membership = new MembershipPart(node, controller, logs.directories());
         this.replication = new ReplicationPart(node, logs, membership);
@@ -90,13 +90,13 @@ final class BrokerServer {
         this.telemetry = new TelemetryPart(node, plugins::metricsReceivers);
         var produce = new ProduceHandlers(node, replication, io, coordinators);
 
-        // The order in which parts apply each image, and in which they close.
+        // Parts apply each metadata image, and close, in this order.
         this.parts =
                 NodeParts.of(
                         logs,
                         replication,
-                        shares, // writes to the share coordinator until it closes
-                        coordinators, // load the partitions that replication has applied
+                        shares, // It writes to the share coordinator until it closes.
+                        coordinators, // They load the partitions that replication has applied.
                         membership,
                         io,
                         telemetry,
@@ -123,10 +123,10 @@ final class BrokerServer {
         console.showBroker(replication, coordinators, telemetry);
     }
 
-    /// Joins the cluster: registers, applies its metadata, is unfenced, and serves clients. Clients
-    /// wait in the backlog until then, because they would believe metadata in which this broker is
-    /// missing. Completes when clients are served, or exceptionally with a
-    /// [dev.odradek.broker.node.StartFailedException].
+    /// Joins the cluster: registers, catches up with the metadata, waits to be unfenced, and then
+    /// serves clients. Until then clients wait in the backlog, because they would otherwise receive
+    /// metadata in which this broker is missing. Completes when clients are served, or
+    /// exceptionally with a [dev.odradek.broker.node.StartFailedException].
     CompletableFuture<Void> start() {
         BrokerConfig config = node.config();
         long startMs = config.get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
@@ -136,7 +136,7 @@ final class BrokerServer {
         BrokerLifecycle lifecycle = membership.lifecycle();
         ClusterMetadata metadata = node.metadata();
         MetadataPublisher publisher = metadata.publisher();
-        // Of very many leaderships, some arrive in a later image than the unfencing.
+        // With very many partitions, some leaderships arrive in a later image than the unfencing.
         CompletableFuture<Void> inPlace =
                 publisher.shows(
                         image -> membership.isUnfenced(image) && replication.allHaveLeaders());
@@ -150,12 +150,12 @@ final class BrokerServer {
                                 "be unfenced by the controller", lifecycle.becomeReady(), start))
                 .thenCompose(_ ->
                         deadlines.orFail(
-                                "lead its partitions",
+                                "become the leader of its partitions",
                                 publisher.shows(membership::isUnfenced),
                                 start))
                 .thenCompose(_ ->
                         deadlines.orFail(
-                                "lead its partitions", metadata.appliedAllCommitted(), start))
+                                "become the leader of its partitions", metadata.appliedAllCommitted(), start))
                 .thenCompose(_ -> {
                     inPlace.complete(null);
                     return open.isDone()
@@ -165,22 +165,22 @@ final class BrokerServer {
                 });
     }
 
-    /// Applies the cluster's metadata up to this broker's registration.
+    /// Applies the cluster metadata up to this broker's registration.
     private CompletableFuture<Void> catchUp(long brokerEpoch, StepDeadlines.Deadline deadline) {
         logs.directories().registered(brokerEpoch);
         MetadataPublisher publisher = node.metadata().publisher();
         return deadlines
-                .orFail("read the cluster's metadata", publisher.first(), deadline)
+                .orFail("load the cluster metadata", publisher.first(), deadline)
                 .thenCompose(first -> {
                     replication.onFirstImage(first);
                     return deadlines.orFail(
-                            "follow the cluster's metadata up to the own registration",
+                            "catch up with the cluster metadata up to its own registration",
                             publisher.reached(brokerEpoch),
                             deadline);
                 });
     }
 
-    /// The partitions with a replica on this broker; any thread.
+    /// Returns the partitions with a replica on this broker. May be called on any thread.
     Collection<Partition> partitions() {
         return replication.partitions().all();
     }
@@ -190,8 +190,8 @@ final class BrokerServer {
         return coordinators.shareStates();
     }
 
-    /// Hands over its leaderships if controlled shutdown is enabled. Completes when the node may
-    /// stop.
+    /// Hands over this broker's leaderships if controlled shutdown is enabled. Completes when the
+    /// node may stop.
     CompletableFuture<Void> leave() {
         if (!node.config().get(NodeSettings.CONTROLLED_SHUTDOWN_ENABLE)) {
             return CompletableFuture.completedFuture(null);
@@ -201,7 +201,7 @@ final class BrokerServer {
                 CONTROLLED_SHUTDOWN_MS_MAX,
                 () ->
                         log.warn(
-                                "The controller did not release this broker in time; stopping all the same"));
+                                "Controlled shutdown timed out waiting for the controller;" + " shutting down anyway"));
     }
 
     /// Closes the parts, and then the logs, so that all that the parts wrote is flushed.

@@ -35,7 +35,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 
-/// A node as a controller: it decides on changes of the cluster while it leads the metadata quorum.
+/// The `controller` role of a node. It decides on cluster changes while it leads the metadata
+/// quorum.
 final class ControllerServer implements NodePart {
     private static final int QUEUE_CAPACITY = 1_000_000;
 
@@ -45,9 +46,9 @@ final class ControllerServer implements NodePart {
     private final Controller controller;
     private final LeaderElections elections;
 
-    /// Decides nothing before the metadata quorum starts.
+    /// Creates the controller, which stays inactive until the metadata quorum starts.
     ///
-    /// @param mutations what clients may change
+    /// @param mutations the controller mutation quotas of clients
     ControllerServer(NodeContext node, MutationQuotas mutations, Plugins plugins)
             throws IOException {
         this.node = node;
@@ -97,7 +98,8 @@ final class ControllerServer implements NodePart {
                 plugins.configPolicy(config));
     }
 
-    /// Quotas of an IP are given by address; a name would have to be looked up, and that may block.
+    /// Whether the text is a literal IP address. IP quotas require one, because a host name lookup
+    /// could block.
     private static boolean isIp(String text) {
         try {
             return InetAddress.ofLiteral(text) != null;
@@ -106,7 +108,7 @@ final class ControllerServer implements NodePart {
         }
     }
 
-    /// The way to this controller within the process.
+    /// Returns the in-process channel to this controller.
     ControllerChannel channel() {
         return new LocalController(
                 controller,
@@ -114,8 +116,8 @@ final class ControllerServer implements NodePart {
                 node.config().listeners().controllerNames().getFirst());
     }
 
-    /// The same handlers, through which this controller learns at once of brokers whose process
-    /// ends.
+    /// Wraps the handlers so that this controller immediately detects brokers whose process has
+    /// exited.
     List<RequestHandler<?, ?>> watchBrokers(List<RequestHandler<?, ?>> handlers, Peers peers) {
         var gone =
                 new GoneBrokers(
@@ -134,9 +136,9 @@ final class ControllerServer implements NodePart {
         return gone.watch(handlers);
     }
 
-    /// Registers with the active controller, as soon as the cluster's metadata is known.
+    /// Registers with the active controller as soon as the cluster metadata is available.
     ///
-    /// @param active takes the registration
+    /// @param active the client that sends the registration
     void start(ControllerClient active) {
         var registrar =
                 new ControllerRegistrar(

@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A node within a process that is not its own, such as a test or a simulation: as production
-/// assembles it, on whatever clock, threads, files and network the host has. It leaves the log, the
-/// MBeans, the system properties and the end of the process to the host.
+/// A node that runs inside a host process, such as a test or a simulation. It is assembled as in
+/// production, but on the host's clock, threads, files and network. Logging, MBeans, system
+/// properties and process exit are left to the host.
 public final class EmbeddedNode {
     private static final int OPEN_FILES_MAX = 200;
 
@@ -37,10 +37,10 @@ public final class EmbeddedNode {
         this.server = server;
     }
 
-    /// Opens everything; nothing is served before [#start].
+    /// Opens the node. Nothing is served before [#start] is called.
     ///
-    /// @param config whose directories are formatted
-    /// @param onStorageLost as [Server] has it
+    /// @param config a configuration whose directories are already formatted
+    /// @param onStorageLost see [Server]
     public static EmbeddedNode open(
             BrokerConfig config,
             Clock clock,
@@ -60,53 +60,53 @@ public final class EmbeddedNode {
         var server =
                 new Server(config, environment, network, new Plugins(), directories, onStorageLost);
         if (config.get(OwnSettings.HTTP_PORT) >= 0) {
-            var _ = server.metrics(); // for /metrics
+            var _ = server.metrics(); // The metrics are needed for /metrics.
         }
         return new EmbeddedNode(server);
     }
 
-    /// As [Server] has it.
+    /// See [Server#start].
     public CompletableFuture<Void> start() {
         return server.start();
     }
 
-    /// As [Server] has it.
+    /// See [Server#leave].
     public CompletableFuture<Void> leave() {
         return server.leave();
     }
 
-    /// The port that a listener is bound to.
+    /// Returns the port that a listener is bound to.
     public int port(String listener) {
         return server.port(listener);
     }
 
-    /// Has the active controller create topics; completes with its answer.
+    /// Sends a CreateTopics request to the active controller, and completes with its response.
     public CompletableFuture<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
         return server.createTopics(request);
     }
 
-    /// Completes when the node has applied an image that fulfils `condition`; exceptionally when it
-    /// stops before.
+    /// Completes when the node has applied a metadata image that satisfies `condition`, or
+    /// exceptionally if the node stops first.
     public CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
         return server.shows(condition);
     }
 
-    /// The cluster as the node knows it.
+    /// Returns the node's current metadata image.
     public ClusterImage image() {
         return server.image();
     }
 
-    /// The partitions with a replica on the node.
+    /// Returns the partitions with a replica on the node.
     public Collection<Partition> partitions() {
         return server.partitions();
     }
 
-    /// How the node asks the share coordinators; null when it is no broker.
+    /// Returns the node's client of the share coordinators, or null if the node is not a broker.
     public @Nullable ShareStates shareStates() {
         return server.shareStates();
     }
 
-    /// As [Server] has it.
+    /// See [Server#close].
     public void close() {
         server.close();
     }

@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a node from its command line and stays until it stops.
+/// Starts a node from its command line, and runs until the node stops.
 ///
-/// Exit status: 0 after `--version` and `--help`, 1 when the start fails or the metadata directory
-/// or the last log directory is lost, 143 after SIGTERM.
+/// Exit status: 0 after `--version` and `--help`; 1 if startup fails, or if the metadata directory
+/// or the last log directory fails; 143 after SIGTERM.
 public final class Main {
     static {
         NodeLog.claim();
@@ -56,28 +56,31 @@ public final class Main {
     private static final String VERSION = "0.1.0 (Apache Kafka 4.3.2)";
     private static final long CLOSE_MS_MAX = 30_000;
 
-    /// For systems that do not report their limit of open files; that of a JVM on macOS.
+    /// The open file limit to assume if the system does not report one. This is the limit of a JVM
+    /// on macOS.
     private static final long ASSUMED_FILE_LIMIT = 10_240;
 
-    /// A disk that is lost may have the log, too.
+    /// Bounds the time for the final log message, because the failed disk may also hold the server
+    /// log.
     private static final long LAST_WORDS_MS_MAX = 500;
 
-    /// Folder with `bin/`; the start script says it.
+    /// The system property with the directory that contains `bin/`. The start script sets it.
     private static final String HOME_PROPERTY = "odradek.home";
 
-    /// A file on whose deletion the start script waits; see `bin/odradek-daemon.sh`.
+    /// The system property that names a file whose deletion the start script waits for; see
+    /// `bin/odradek-daemon.sh`.
     private static final String START_MARKER_PROPERTY = "odradek.start.marker";
 
     /// Whether the shutdown hook is installed, which closes the logs when the process exits.
     private static volatile boolean closesOnExit;
 
-    /// Whether the shutdown hook has begun.
+    /// Whether the shutdown hook has started.
     private static volatile boolean stopping;
 
     private Main() {}
 
     /// @param args see [StartCommand#parse]
-    @SuppressWarnings("SystemOut") // what a person at a terminal asked for
+    @SuppressWarnings("SystemOut") // output that the user requested on the command line
     public static void main(String[] args) {
         switch (StartCommand.parse(args)) {
             case StartCommand.FromFile(var file, var overrides) ->
@@ -101,12 +104,12 @@ public final class Main {
         }
     }
 
-    /// Where the raw settings come from.
+    /// Supplies the raw settings.
     interface Properties {
         Map<String, String> read(Plugins plugins);
     }
 
-    /// What is done to the directories before they are opened.
+    /// Formats the directories, if necessary, before they are opened.
     interface FirstFormat {
         void run(StorageFormat format, BrokerConfig config) throws IOException;
     }
@@ -120,7 +123,8 @@ public final class Main {
                 firstFormat);
     }
 
-    /// Whatever keeps the node from starting ends the process: half a node must not stay behind.
+    /// Starts the node. Any startup failure exits the process, so that no partly started node is
+    /// left running.
     static void start(Properties properties, String formatCommand, FirstFormat firstFormat) {
         var plugins = new Plugins();
         try {
@@ -141,15 +145,12 @@ public final class Main {
                 | StartFailedException e) {
             fail(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            fail("The start failed: " + e);
+            fail("Fatal error during startup: " + e);
         } catch (OutOfMemoryError e) {
             fail(
-                    "The start failed: "
-                            + e.getMessage()
-                            + "; let this process have more threads (ulimit -u, or the limit of its"
-                            + " service or container) or more memory (KAFKA_HEAP_OPTS)");
+                    "Fatal error during startup: " + e.getMessage() + "; allow this process more threads (ulimit -u, or the limit of" + " its service or container) or more memory (KAFKA_HEAP_OPTS)");
         } catch (RuntimeException | Error bug) {
-            fail("The start failed. " + BugLog.PLEASE_REPORT, bug);
+            fail("Fatal error during startup. " + BugLog.PLEASE_REPORT, bug);
         }
     }
 
@@ -181,7 +182,7 @@ public final class Main {
                         directories,
                         Main::onStorageLost);
         NodeMBeans.publish(server.metrics());
-        // Not sooner: a start that cannot be ends with one line.
+        // Warnings are logged only now, so that a failed startup prints a single line.
         logWarnings.forEach(log::warn);
         config.startWarnings().forEach(log::warn);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
@@ -198,8 +199,9 @@ public final class Main {
                 consoleLink(config));
     }
 
-    /// Lets `kafka-server-start.sh -daemon` return: the node holds its directories and ports. The
-    /// script must not wait for more, because the rest of the quorum may be started after it.
+    /// Lets `kafka-server-start.sh -daemon` return, now that the node holds its directories and
+    /// ports. The script must not wait longer, because the rest of the quorum may only be started
+    /// after it returns.
     private static void releaseStartScript(RealDisk disk) {
         String marker = System.getProperty(START_MARKER_PROPERTY);
         if (marker == null) {
@@ -209,9 +211,7 @@ public final class Main {
             disk.delete(Path.of(marker));
         } catch (IOException e) {
             log.warn(
-                    "Failed to delete {}; the start script returns later: {}",
-                    marker,
-                    e.toString());
+                    "Failed to delete {}, so the start script will return later: {}", marker, e.toString());
         }
     }
 
@@ -227,7 +227,8 @@ public final class Main {
         }
     }
 
-    /// As many as the settings say; by default never so many that sockets have no room.
+    /// Returns the configured limit of open segment files. The default leaves enough file
+    /// descriptors for sockets.
     private static int openFilesMax(BrokerConfig config) {
         int set = config.get(OwnSettings.OPEN_FILES_MAX);
         if (set > 0) {
@@ -238,7 +239,8 @@ public final class Main {
                 Runtime.getRuntime().maxMemory());
     }
 
-    /// Nothing where the port is not known yet; the line that says that it is open has it then.
+    /// Returns the console link for the startup message, or an empty string if the port is not
+    /// known yet. In that case the link is logged when the port is bound.
     private static String consoleLink(BrokerConfig config) {
         return config.isBroker() && config.get(OwnSettings.HTTP_PORT) > 0
                 ? "; console: " + ConsolePart.url(config, config.get(OwnSettings.HTTP_PORT)) + "/"
@@ -265,24 +267,27 @@ public final class Main {
         }
     }
 
-    /// A task threw what it should have answered for: a bug of ours, worth its stack trace.
+    /// Reports an exception that a task should have handled. This is a bug, so the stack trace is
+    /// logged.
     private static void onBug(String queue, Throwable failure) {
         bugs.report("running a task on " + queue, failure);
     }
 
-    /// Without its metadata the node can neither vote nor remember, and without a log directory it
-    /// can serve nobody: it ends at once, and acknowledges nothing more.
+    /// Halts the process immediately, so that nothing more is acknowledged. Without its metadata
+    /// directory the node can neither vote nor persist state, and without a log directory it cannot
+    /// serve clients.
     private static void onStorageLost(Throwable failure) {
         haltIn(LAST_WORDS_MS_MAX);
         try {
-            log.error("Stopping at once: {}", failure.getMessage());
+            log.error("Shutting down immediately after a fatal storage error: {}", failure.getMessage());
             NodeLog.close();
         } finally {
             Runtime.getRuntime().halt(1);
         }
     }
 
-    /// The storage tool as whoever started this node can call it from where they are.
+    /// Returns a path to the storage tool that works from the directory in which this node was
+    /// started.
     private static String storageScript() {
         String script = "bin/kafka-storage.sh";
         String home = System.getProperty(HOME_PROPERTY);
@@ -292,13 +297,14 @@ public final class Main {
         return Path.of(home, script).toString();
     }
 
-    /// Has [#stop] close the logs, so that the next start need not recover them.
+    /// Exits through [#stop], which closes the logs so that the next startup does not have to
+    /// recover them.
     private static void exitInGoodOrder() {
         haltIn(CLOSE_MS_MAX);
         System.exit(1);
     }
 
-    /// Whatever keeps the process from ending by itself.
+    /// Halts the JVM after `ms`, in case something prevents the process from exiting normally.
     private static void haltIn(long ms) {
         new ThreadTasks(Clock.system(), Main::onBug)
                 .queue("exit", 1)
@@ -311,7 +317,7 @@ public final class Main {
 
     private static void fail(String line, @Nullable Throwable bug) {
         if (stopping) {
-            // A signal interrupted the start. Halting would cut the clean shutdown short.
+            // A signal interrupted the startup. Halting would cut the clean shutdown short.
             log.debug(line, bug);
             return;
         }

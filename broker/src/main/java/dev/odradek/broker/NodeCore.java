@@ -37,13 +37,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the services that all parts of a node use: authentication, the network, the cluster's
-/// metadata and the dynamic settings. [Server] closes them, between the parts.
+/// Opens the services that all parts of a node use: authentication, the network, the cluster
+/// metadata and the dynamic configs. [Server] closes them, interleaved with the parts.
 final class NodeCore {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
     private static final int QUEUE_CAPACITY = 10_000;
 
-    /// The Kafka release that monitoring tools are told this node is.
+    /// The Kafka version that this node reports to monitoring tools.
     private static final String VERSION = "4.3.2";
 
     private static final String COMMIT = "odradek";
@@ -74,8 +74,8 @@ final class NodeCore {
         this.authentication =
                 Authentication.open(
                         config, environment, plugins, clusterId, this::image, dispatcher);
-        // The ports are bound before any log is read: a conflict fails at once, and clients wait
-        // in the backlog from now on.
+        // The ports are bound before any log is loaded, so that a port conflict fails immediately.
+        // Clients wait in the backlog from now on.
         this.connections =
                 new NodeConnections(
                         config,
@@ -166,7 +166,7 @@ final class NodeCore {
                 connections.network().peers().controlLoop());
     }
 
-    /// The part that applies dynamic settings and connection quotas.
+    /// Returns the part that applies dynamic configs and connection quotas.
     NodePart settings() {
         return NodePart.subscribing(context.live(), connections::onImage);
     }
@@ -200,7 +200,7 @@ final class NodeCore {
         try {
             metadata.close();
         } catch (IOException e) {
-            log.error("Closing the metadata log failed: {}", e.toString());
+            log.error("Failed to close the metadata log: {}", e.toString());
         }
     }
 }

@@ -54,13 +54,15 @@ import org.jspecify.annotations.Nullable;
 /// | [ControllerServer] | the controller, if the node has that role |
 /// | [BrokerServer] | the parts of a broker, if the node has that role |
 ///
-/// Starting and stopping are sequences of steps, each of which ends before the next begins:
+/// Startup and shutdown are sequences of steps, each of which completes before the next begins:
 ///
 /// ```
-///   start: bind ports -> open the metadata log -> open logs -> vote, lead or follow
-///          -> the controller's authorizer is ready -> a broker: register -> apply the first image -> be unfenced -> serve
-///   leave: hand partitions over -> hand the quorum over
-///   close: stop following -> stop serving -> close coordinators -> close logs -> close the metadata log
+///   start:    bind ports -> open the metadata log -> open logs -> vote, lead or follow
+///             -> the controller's authorizer is ready
+///             -> on a broker: register -> apply the first image -> be unfenced -> serve
+///   shutdown: hand over partition leaderships -> resign as quorum leader
+///   close:    stop following -> stop serving -> close coordinators -> close logs
+///             -> close the metadata log
 /// ```
 final class Server {
     private final Plugins plugins;
@@ -78,12 +80,12 @@ final class Server {
     /// The common parts, followed by those of the node's roles.
     private final NodeParts all;
 
-    /// Opens everything. Nothing is served or sent before [#start()].
+    /// Opens the node. Nothing is served or sent before [#start()] is called.
     ///
     /// @param plugins closed with the node
-    /// @param directories of this node, checked
+    /// @param directories the verified directories of this node
     /// @param onStorageLost called when the metadata directory or the last log directory can no
-    ///   longer be written; the process must exit at once
+    ///   longer be written; the process must exit immediately
     Server(
             BrokerConfig config,
             NodeEnvironment environment,
@@ -121,14 +123,14 @@ final class Server {
         }
         var dispatch = new DispatchPart(node, channels);
 
-        // The order in which parts apply each image, and in which they close.
+        // Parts apply each metadata image, and close, in this order.
         this.common =
                 NodeParts.of(
                         console,
                         dispatch,
                         new ConfigHandlers(node, channels, new JdkLoggerLevels()),
                         authorizer,
-                        core.settings(), // later parts read the settings of the same image
+                        core.settings(), // Later parts read the configs of the same image.
                         quotas,
                         new ClusterHandlers(node, channels, core.authentication().principals()),
                         new CredentialHandlers(node, channels));
@@ -153,8 +155,8 @@ final class Server {
         dispatch.install(handlers, quotas.quotas());
     }
 
-    /// Joins the cluster and serves. Completes when clients are served or, on a node that is only a
-    /// controller, when it takes part in the quorum. Fails with a
+    /// Joins the cluster and starts serving. Completes when clients are served or, on a
+    /// controller-only node, when it takes part in the quorum. Fails with a
     /// [dev.odradek.broker.node.StartFailedException].
     CompletableFuture<Void> start() {
         return join().thenRun(all::onStarted);
@@ -209,13 +211,13 @@ final class Server {
         all.addMetrics(metrics);
     }
 
-    /// The last image that this node has applied.
+    /// Returns the last metadata image that this node has applied.
     ClusterImage image() {
         return node.image();
     }
 
-    /// Completes when this node has applied an image that fulfils `condition`; exceptionally when
-    /// it stops before.
+    /// Completes when this node has applied a metadata image that satisfies `condition`, or
+    /// exceptionally if the node stops first.
     CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
         return node.metadata().publisher().shows(condition);
     }
@@ -227,7 +229,7 @@ final class Server {
         return response;
     }
 
-    /// The partitions with a replica here; none if the node is not a broker.
+    /// Returns the partitions with a replica on this node; empty if the node is not a broker.
     Collection<Partition> partitions() {
         return broker == null ? List.of() : broker.partitions();
     }
@@ -237,8 +239,8 @@ final class Server {
         return broker == null ? null : broker.shareStates();
     }
 
-    /// The address of the first listener for clients, as `host:port`; that of the first listener
-    /// for controllers if the node is not a broker.
+    /// Returns the first advertised client listener as `host:port`, or the first controller
+    /// listener if the node is not a broker.
     String clientAddress() {
         var listeners = node.config().listeners();
         List<Listener> advertised =
@@ -248,14 +250,14 @@ final class Server {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + first.port();
     }
 
-    /// The port that a listener is bound to.
+    /// Returns the port that a listener is bound to.
     int port(String listener) {
         return node.listeners().port(listener);
     }
 
-    /// Hands over its partitions, which needs a controller, and then the quorum if it leads that.
-    /// Completes when the node may be closed. It may be closed sooner, but other nodes then have to
-    /// detect that it is gone.
+    /// Performs a controlled shutdown: hands over the partition leaderships, which requires a
+    /// controller, and then resigns if this node leads the quorum. Completes when the node may be
+    /// closed. It may be closed sooner, but other nodes then have to detect its absence.
     CompletableFuture<Void> leave() {
         console.onLeaving();
         CompletableFuture<Void> partitions =
@@ -265,9 +267,9 @@ final class Server {
                         partitions.thenCompose(_ -> node.metadata().quorum().resignGracefully()));
     }
 
-    /// Closes everything, also after a failed start. Acknowledged records are flushed, and the
-    /// shutdown is marked as clean. Steps that wait for a stalled directory are abandoned. Not
-    /// called on a queue of the node.
+    /// Closes the node, including after a failed startup. Acknowledged records are flushed, and the
+    /// shutdown is marked as clean. Steps that wait for a stalled directory are abandoned. Must not
+    /// be called on one of the node's queues.
     void close() {
         try (var steps = new ShutdownSteps(node.tasks())) {
             close(steps);
@@ -288,7 +290,7 @@ final class Server {
 
         common.close(anyDisk);
         connections.tls().close();
-        anyDisk.step("the cold reads", node.coldReads()::close);
+        anyDisk.step("the disk reader threads", node.coldReads()::close);
         node.lifecycleQueue().close();
         if (broker != null) {
             broker.close(anyDisk);
@@ -298,7 +300,7 @@ final class Server {
             controller.close(metadataDisk);
         }
 
-        // After the logs, since an authentication may wait for a KDC that does not respond.
+        // This comes after the logs, because an authentication may block on an unresponsive KDC.
         core.authentication().close();
         plugins.close();
         anyDisk.step("the open files", node.environment().handles()::close);

@@ -6,40 +6,40 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the command line of a node asks for. Source: Kafka kafka.Kafka.getPropsFromArgs, plus
+/// The parsed command line of a node. Source: Kafka kafka.Kafka.getPropsFromArgs, plus
 /// `--quick-start` and `--format`.
 public sealed interface StartCommand {
 
     /// Start with a properties file, whose directories must have been formatted.
     ///
-    /// @param overrides `key=value` each, stronger than the file
+    /// @param overrides `key=value` pairs that override the file
     record FromFile(Path file, List<String> overrides) implements StartCommand {}
 
-    /// Start with a properties file, and format its directories first when all are empty or absent.
+    /// Start with a properties file, and first format its directories if all of them are empty or
+    /// absent.
     ///
-    /// @param clusterId id of the cluster that they belong to
-    /// @param overrides `key=value` each, stronger than the file
+    /// @param clusterId the ID of the cluster that the directories belong to
+    /// @param overrides `key=value` pairs that override the file
     record Formatting(String clusterId, Path file, List<String> overrides)
             implements StartCommand {}
 
-    /// Start one node for trying things out, and format its directory first when that is empty or
-    /// absent.
+    /// Start a single node for evaluation, and first format its directory if it is empty or absent.
     ///
-    /// @param overrides `key=value` each, stronger than [dev.odradek.broker.config.file.QuickStart]
+    /// @param overrides `key=value` pairs that override [dev.odradek.broker.config.file.QuickStart]
     record QuickStart(Path directory, List<String> overrides) implements StartCommand {}
 
     /// Print the version.
     record Version() implements StartCommand {}
 
-    /// Print how to start.
+    /// Print the usage.
     record Help() implements StartCommand {}
 
-    /// Nothing that can be done.
+    /// The command line is invalid.
     ///
-    /// @param line what is wrong, for people
+    /// @param line the error message
     record Wrong(String line) implements StartCommand {}
 
-    /// How to start, in one line.
+    /// The one-line usage message.
     String USAGE =
             "USAGE: kafka-server-start.sh [-daemon] [server.properties] [--override property=value]*";
 
@@ -80,7 +80,7 @@ public sealed interface StartCommand {
                 overrides.add(rest.removeFirst());
             } else {
                 return new Wrong(
-                        "Found " + option + " where --override property=value is expected");
+                        "Unexpected argument " + option + ": expected --override property=value");
             }
         }
         if (clusterId != null) {

@@ -10,12 +10,13 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Bounds the steps of a start and a stop, which wait for other nodes.
+/// Applies timeouts to the startup and shutdown steps that wait for other nodes.
 final class StepDeadlines {
     private static final Logger log = LoggerFactory.getLogger(StepDeadlines.class);
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// After how long the log says what a start waits for, which may be for ever.
+    /// The delay before a warning names the step that startup is waiting for, because the wait may
+    /// be unbounded.
     private static final long SILENT_MS = 10_000;
 
     private final TaskQueue timers;
@@ -26,27 +27,27 @@ final class StepDeadlines {
         this.clock = clock;
     }
 
-    /// The time that one or more steps have together.
+    /// A deadline shared by one or more steps.
     ///
-    /// @param limitMs counted from `begunNanos`; [Long#MAX_VALUE] for ever
+    /// @param limitMs the time allowed from `startNanos`; [Long#MAX_VALUE] for no limit
     record Deadline(long limitMs, long begunNanos) {}
 
-    /// @param limitMs from now on
+    /// @param limitMs the time allowed from now
     Deadline within(long limitMs) {
         return new Deadline(limitMs, clock.nanoTime());
     }
 
-    /// What `step` completes with; exceptionally with a [StartFailedException] when the step fails
-    /// or is not done by `deadline`.
+    /// Returns a future with the result of `step`. It fails with a [StartFailedException] if the
+    /// step fails or does not complete by `deadline`.
     ///
-    /// @param what completes "Could not ..."
+    /// @param what a verb phrase that completes "Could not ..."
     <T> CompletableFuture<T> orFail(String what, CompletableFuture<T> step, Deadline deadline) {
         return orFail(what, "a majority of the controllers", step, deadline);
     }
 
-    /// As above.
+    /// Like the overload without `requirement`.
     ///
-    /// @param needs what the step cannot be done without, for the log
+    /// @param needs what the step requires, for the log
     <T> CompletableFuture<T> orFail(
             String what, String needs, CompletableFuture<T> step, Deadline deadline) {
         var bounded = new CompletableFuture<T>();
@@ -62,7 +63,7 @@ final class StepDeadlines {
         ScheduledTask word =
                 timers.schedule(
                         SILENT_MS,
-                        () -> log.warn("Still waiting to {}; that takes {}", what, needs));
+                        () -> log.warn("Still waiting to {}; this requires {}", what, needs));
         var _ =
                 step.handle((value, failure) -> {
                     timeout.cancel();
@@ -74,9 +75,9 @@ final class StepDeadlines {
         return bounded;
     }
 
-    /// Completes when `step` does, well or not, or when `timeoutMs` have passed.
+    /// Returns a future that completes when `step` succeeds or fails, or after `timeoutMs`.
     ///
-    /// @param onLate told in the latter case
+    /// @param onLate called if the timeout expires first
     CompletableFuture<Void> orGoOn(CompletableFuture<Void> step, long timeoutMs, Runnable onLate) {
         var bounded = new CompletableFuture<Void>();
         ScheduledTask timeout =

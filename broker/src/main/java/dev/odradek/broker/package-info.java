@@ -1,16 +1,18 @@
-/// The process and the order of its parts. `Main` starts a node, and `EmbeddedNode` runs one inside
-/// another process. Start with `Server`, which lists the parts of every node; `BrokerServer` and
-/// `ControllerServer` add those of each role. Each part assembles itself in its own package.
+/// The process, and the order in which its parts start and stop. `Main` starts a node, and
+/// `EmbeddedNode` runs one inside another process. Start with `Server`, which lists the parts of
+/// every node; `BrokerServer` and `ControllerServer` add the parts of each role. Each part
+/// assembles itself in its own package.
 ///
 /// | sub-package | content |
 /// | --- | --- |
-/// | `storage` | the storage tool, and the checks of directories at startup |
+/// | `storage` | the storage tool, and the directory checks at startup |
 /// | `training` | the training run that creates the JVM's ahead-of-time cache |
 ///
-/// The other sub-packages are in the Maven modules under `broker/`; see `docs/internals/architecture.md`.
+/// The other sub-packages are in the Maven modules under `broker/`; see
+/// `docs/internals/architecture.md`.
 ///
-/// Threads: start and stop run on the main thread and the shutdown hook; everything else on the
-/// owners that the parts name.
+/// Threads: startup runs on the main thread and shutdown in the shutdown hook; everything else runs
+/// on the threads that the parts document.
 @NullMarked
 package dev.odradek.broker;
 

@@ -5,7 +5,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
 
-/// New ids of clusters and directories.
+/// Generates cluster IDs and directory IDs.
 final class DirectoryIds {
     private static final long VERSION_MASK = 0xFFFF_FFFF_FFFF_0FFFL;
     private static final long VERSION_4 = 0x4000;
@@ -14,8 +14,8 @@ final class DirectoryIds {
 
     private DirectoryIds() {}
 
-    /// A random id (version 4) that is not reserved and whose text does not look like an option of
-    /// a command line. Source: Kafka Uuid.randomUuid, DirectoryId.random.
+    /// Returns a random (version 4) ID that is not reserved and whose text does not look like a
+    /// command-line option. Source: Kafka Uuid.randomUuid, DirectoryId.random.
     static Uuid random(RandomGenerator random) {
         while (true) {
             var id =
@@ -28,7 +28,7 @@ final class DirectoryIds {
         }
     }
 
-    /// The same, from a source that nobody can guess.
+    /// Returns such an ID from a cryptographically strong source.
     static Uuid random() {
         return random(new SecureRandom());
     }

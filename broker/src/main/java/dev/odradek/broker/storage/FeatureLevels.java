@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The levels of all features with which a cluster begins. Source: Kafka Formatter.
+/// The initial feature levels of a cluster. Source: Kafka Formatter.
 ///
 /// @param metadataVersion the level of `metadata.version`
-/// @param levels of every feature by name, `metadata.version` and `kraft.version` among them
+/// @param levels the level of every feature by name, including `metadata.version` and
+///   `kraft.version`
 record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels) {
     FeatureLevels {
         levels = Map.copyOf(levels);
@@ -22,9 +23,9 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
         return levels.getOrDefault(Feature.KRAFT_VERSION.featureName(), (short) 0);
     }
 
-    /// Reads a release such as `4.3` or `4.3-IV0`.
+    /// Parses a release such as `4.3` or `4.3-IV0`.
     ///
-    /// @throws StorageException when it is unknown, or not stable and `unstable` is not allowed
+    /// @throws StorageException if it is unknown, or if it is unstable and `unstable` is false
     static MetadataVersion release(String text, boolean unstable) {
         return MetadataVersion.parse(text, unstable)
                 .orElseThrow(() ->
@@ -35,12 +36,12 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
                                         + MetadataVersion.listed(unstable)));
     }
 
-    /// Works the levels out.
+    /// Computes the feature levels.
     ///
-    /// @param release what `--release-version` says; null where it is not given
-    /// @param asked what `--feature` says
+    /// @param release the value of `--release-version`; null if not given
+    /// @param asked the levels given with `--feature`
     /// @param dynamicVoters whether `controller.quorum.voters` is empty
-    /// @throws StorageException when they cannot go together
+    /// @throws StorageException if the levels are incompatible
     static FeatureLevels of(
             @Nullable MetadataVersion release,
             Map<String, Short> asked,

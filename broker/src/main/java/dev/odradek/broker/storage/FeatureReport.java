@@ -9,9 +9,9 @@ import java.util.List;
 final class FeatureReport {
     private FeatureReport() {}
 
-    /// Which level each feature has in a fresh cluster of that release.
+    /// Prints the level of each feature in a new cluster of the given release.
     ///
-    /// @param release such as `4.3`
+    /// @param release a release such as `4.3`
     static void versionMapping(String release, PrintStream out) {
         MetadataVersion version = FeatureLevels.release(release, true);
         out.println(MetadataVersion.FEATURE_NAME + "=" + version.level() + " (" + release + ")");
@@ -20,7 +20,7 @@ final class FeatureReport {
         }
     }
 
-    /// What each `feature=level` needs.
+    /// Prints the dependencies of each `feature=level` argument.
     static void dependencies(List<String> asked, PrintStream out) {
         for (String text : asked) {
             String[] parts = text.split("=", 2);

@@ -13,18 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// The voters with which a cluster of dynamic voters begins. Source: Kafka DynamicVoters,
-/// StorageTool.
+/// The initial voters of a cluster with a dynamic quorum. Source: Kafka DynamicVoters, StorageTool.
 final class InitialVoters {
     private static final short KRAFT_VERSION_LEAST = 0;
     private static final short KRAFT_VERSION_MOST = 1;
 
     private InitialVoters() {}
 
-    /// Reads `id@host:port:directory` entries, parted by commas.
+    /// Parses comma-separated `id@host:port:directory` entries.
     ///
-    /// @param listener name of the listener at which the voters are reached
-    /// @throws StorageException when the text is something else
+    /// @param listener the name of the listener on which the voters are reached
+    /// @throws StorageException if the text is invalid
     static VoterSet parse(String text, String listener) {
         List<VoterNode> voters = new ArrayList<>();
         for (String entry : text.trim().split(",", -1)) {
@@ -54,7 +53,7 @@ final class InitialVoters {
                     return voter(id, directory, listener, address.host(), address.port());
                 }
             } catch (IllegalArgumentException _) {
-                // said below
+                // The error is reported below.
             }
         }
         throw new StorageException(
@@ -71,15 +70,15 @@ final class InitialVoters {
                 KRAFT_VERSION_MOST);
     }
 
-    /// An IPv6 address in the long form that Kafka's files hold; a name or another address as it
-    /// is.
+    /// Returns an IPv6 address in the long form that Kafka's files use. Host names and other
+    /// addresses are returned unchanged.
     private static String canonical(String host) {
         return host.contains(":") ? InetAddress.ofLiteral(host).getHostAddress() : host;
     }
 
-    /// This node alone, at the first listener that it advertises as a controller.
+    /// Returns a voter set with only this node, at its first advertised controller listener.
     ///
-    /// @throws StorageException when it is no controller
+    /// @throws StorageException if the node is not a controller
     static VoterSet standalone(BrokerConfig config) {
         if (!config.isController()) {
             throw new StorageException("You can only use --standalone on a controller.");

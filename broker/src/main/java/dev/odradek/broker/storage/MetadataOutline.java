@@ -18,8 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The feature levels and the tiered topics in a node's own copy of the metadata log. Much cheaper
-/// than an image, since most records are skipped after their header.
+/// The feature levels and the tiered topics in a node's local copy of the metadata log. Much
+/// cheaper to build than a metadata image, because most records are skipped after their header.
 final class MetadataOutline implements RecordSerde.Filter {
     private final Map<String, Short> features = new LinkedHashMap<>();
     private final Set<String> tieredTopics = new HashSet<>();
@@ -28,8 +28,8 @@ final class MetadataOutline implements RecordSerde.Filter {
 
     private MetadataOutline() {}
 
-    /// @throws dev.odradek.raft.store.MetadataFileException if a file is damaged, or has a record
-    ///   whose type or version is unknown
+    /// @throws dev.odradek.raft.store.MetadataFileException if a file is corrupt, or contains a
+    ///   record of an unknown type or version
     static MetadataOutline read(MetadataStore store) throws IOException {
         var outline = new MetadataOutline();
         StoredRecords.forEach(store, outline, outline::replay);

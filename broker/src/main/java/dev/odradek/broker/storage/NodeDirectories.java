@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What the directories of a node say about themselves. Source: Kafka MetaPropertiesEnsemble,
+/// The `meta.properties` of a node's directories. Source: Kafka MetaPropertiesEnsemble,
 /// KafkaRaftServer.
 ///
-/// @param formatted the properties of each directory that has them
-/// @param empty directories without `meta.properties`, in their order
-/// @param failed directories whose file cannot be read, with why
+/// @param formatted the properties of each formatted directory
+/// @param empty the directories without `meta.properties`, in their original order
+/// @param failed the directories whose file cannot be read, with the reason for each
 public record NodeDirectories(
         Map<Path, MetaProperties> formatted, List<Path> empty, Map<Path, String> failed) {
     static final String METADATA_PARTITION = "__cluster_metadata-0";
@@ -35,14 +35,14 @@ public record NodeDirectories(
         failed = new TreeMap<>(failed);
     }
 
-    /// The directories that a node has: its log directories and that of its metadata.
+    /// Returns the directories of a node: its log directories and its metadata directory.
     public static List<Path> of(BrokerConfig config) {
         var directories = new TreeSet<>(config.logDirs());
         directories.add(config.metadataLogDir());
         return List.copyOf(directories);
     }
 
-    /// Looks into each directory.
+    /// Reads the `meta.properties` of each directory.
     public static NodeDirectories load(Disk disk, List<Path> directories) {
         Map<Path, MetaProperties> formatted = new TreeMap<>();
         List<Path> empty = new ArrayList<>();
@@ -53,7 +53,8 @@ public record NodeDirectories(
                 if (properties != null) {
                     formatted.put(directory, properties);
                 } else {
-                    // A file that may not be looked at seems to be missing: the directory tells.
+                    // An inaccessible file appears to be missing. Listing the directory reveals the
+                    // permission error.
                     disk.list(directory);
                     empty.add(directory);
                 }
@@ -64,19 +65,17 @@ public record NodeDirectories(
             } catch (AccessDeniedException e) {
                 failed.put(
                         directory,
-                        "permission denied on "
-                                + e.getFile()
-                                + "; let the user who starts this node read and write there");
+                        "permission denied on " + e.getFile() + "; grant read and write access to the user that runs this" + " node");
             } catch (CorruptCheckpointException e) {
                 failed.put(directory, e.getMessage());
             } catch (IOException e) {
-                failed.put(directory, "cannot read " + directory + ": " + e);
+                failed.put(directory, "failed to read " + directory + ": " + e);
             }
         }
         return new NodeDirectories(formatted, empty, failed);
     }
 
-    /// The id of the cluster, as the first formatted directory names it; null where none does.
+    /// Returns the cluster ID of the first formatted directory that has one, or null if none does.
     public @Nullable String clusterId() {
         for (MetaProperties properties : formatted.values()) {
             if (properties.clusterId() != null) {
@@ -86,28 +85,29 @@ public record NodeDirectories(
         return null;
     }
 
-    /// [#clusterId()] of directories that were opened, which all have one.
+    /// Returns the [#clusterId()] of opened directories, which always have one.
     public String requireClusterId() {
         String id = clusterId();
         if (id == null) {
-            throw new StorageException("No directory names its cluster");
+            throw new StorageException("No directory has a cluster ID");
         }
         return id;
     }
 
-    /// The id of a directory that was opened.
+    /// Returns the ID of an opened directory.
     public Uuid requireId(Path directory) {
         MetaProperties properties = formatted.get(directory);
         if (properties == null || properties.directoryId() == null) {
-            throw new StorageException("Directory " + directory + " has no id");
+            throw new StorageException("Directory " + directory + " has no directory ID");
         }
         return properties.directoryId();
     }
 
     /// Checks that all directories belong to this node and to one cluster.
     ///
-    /// @param clusterId the cluster they have to belong to; null where they only have to agree
-    /// @throws StorageException with one line that says which file, which values, what to do
+    /// @param clusterId the expected cluster ID; null if the directories only have to agree with
+    ///   each other
+    /// @throws StorageException with a one-line message that names the file, the values and the fix
     void requireOneOwner(@Nullable String clusterId, int nodeId) {
         String expected = clusterId == null ? clusterId() : clusterId;
         Map<Uuid, Path> owners = new HashMap<>();
@@ -115,24 +115,11 @@ public record NodeDirectories(
             Path file = directory.resolve(MetaProperties.FILE_NAME);
             if (properties.clusterId() != null && !properties.clusterId().equals(expected)) {
                 throw new StorageException(
-                        file
-                                + " has cluster.id="
-                                + properties.clusterId()
-                                + ", expected "
-                                + expected
-                                + ": mount the right directory, or remove this one from"
-                                + " log.dirs");
+                        "Invalid cluster.id: " + file + " has cluster.id=" + properties.clusterId() + ", expected " + expected + ": mount the correct directory, or remove this one from" + " log.dirs");
             }
             if (properties.nodeId() >= 0 && properties.nodeId() != nodeId) {
                 throw new StorageException(
-                        file
-                                + " has node.id="
-                                + properties.nodeId()
-                                + ", the configuration has node.id="
-                                + nodeId
-                                + ": set node.id="
-                                + properties.nodeId()
-                                + ", or use another directory");
+                        file + " has node.id=" + properties.nodeId() + ", but the configuration has node.id=" + nodeId + ": set node.id=" + properties.nodeId() + ", or use another directory");
             }
             requireOwnId(directory, properties, owners);
         });
@@ -153,25 +140,20 @@ public record NodeDirectories(
         Path other = owners.putIfAbsent(id, directory);
         if (other != null) {
             throw new StorageException(
-                    directory
-                            + " and "
-                            + other
-                            + " have the same directory.id="
-                            + id
-                            + ": one is a copy of the other, remove it from log.dirs");
+                    directory + " and " + other + " have the same directory.id=" + id + ": one is a copy of the other; remove the copy from log.dirs");
         }
     }
 
-    /// Checks the directories of a node that is to start, and gives an id to those that an old
-    /// release formatted without.
+    /// Checks the directories of a starting node, and assigns an ID to those that an old release
+    /// formatted without one.
     ///
-    /// A directory that cannot be read is left to the caller, as offline, unless it is that of the
-    /// metadata.
+    /// An unreadable directory is returned as failed, for the caller to take offline, unless it is
+    /// the metadata directory.
     ///
-    /// @param formatCommand the command that formats this node's directories, up to the cluster's
-    ///   id
-    /// @return the properties of every directory that can be used, directory ids included
-    /// @throws StorageException with one line, when the node must not start
+    /// @param formatCommand the command that formats this node's directories, without the cluster
+    ///   ID
+    /// @return the properties of every usable directory, including directory IDs
+    /// @throws StorageException with a one-line message, if the node must not start
     public static NodeDirectories open(Disk disk, BrokerConfig config, String formatCommand)
             throws IOException {
         NodeDirectories found = load(disk, of(config));
@@ -207,9 +189,7 @@ public record NodeDirectories(
         String clusterId = properties.clusterId();
         if (clusterId == null || properties.nodeId() < 0) {
             throw new StorageException(
-                    directory.resolve(MetaProperties.FILE_NAME)
-                            + " lacks cluster.id or node.id: it is of a cluster that ran with"
-                            + " ZooKeeper");
+                    directory.resolve(MetaProperties.FILE_NAME) + " lacks cluster.id or node.id: it belongs to a cluster that ran" + " with ZooKeeper");
         }
         if (properties.directoryId() != null) {
             return properties;
@@ -232,15 +212,6 @@ public record NodeDirectories(
                         : config.isController() && config.voters().isEmpty()
                                 ? " --no-initial-controllers"
                                 : "";
-        return "Log directory "
-                + empty.getFirst()
-                + " is not formatted: no "
-                + MetaProperties.FILE_NAME
-                + " in it. If a volume is missing there, mount it; otherwise run: "
-                + formatCommand
-                + voters
-                + (formatted.isEmpty() ? "" : " --ignore-formatted")
-                + " -t "
-                + (clusterId == null ? DirectoryIds.random() : clusterId);
+        return "Log directory " + empty.getFirst() + " is not formatted: no " + MetaProperties.FILE_NAME + " found. If a volume is missing there, mount it; otherwise run: " + formatCommand + voters + (formatted.isEmpty() ? "" : " --ignore-formatted") + " -t " + (clusterId == null ? DirectoryIds.random() : clusterId);
     }
 }

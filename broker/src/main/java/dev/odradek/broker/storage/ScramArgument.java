@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One `--add-scram`: `SCRAM-SHA-256=[name=alice,password=alice-secret]`, or with `salt` and
-/// `saltedpassword` in base64 in place of the password. Source: Kafka ScramParser, ScramFormatter;
-/// RFC 5802.
+/// Parses one `--add-scram` argument: `SCRAM-SHA-256=[name=alice,password=alice-secret]`, or with
+/// Base64 `salt` and `saltedpassword` instead of the password. Source: Kafka ScramParser,
+/// ScramFormatter; RFC 5802.
 final class ScramArgument {
     private static final int SALT_BYTES = 20;
 
     private ScramArgument() {}
 
-    /// The record that the argument asks for.
+    /// Returns the credential record that the argument describes.
     ///
-    /// @param random where a salt comes from that is not given
-    /// @throws StorageException when the argument is something else
+    /// @param random generates the salt if none is given
+    /// @throws StorageException if the argument is invalid
     static UserScramCredentialRecord parse(String argument, RandomGenerator random) {
         String text = argument.trim();
         int equals = text.indexOf('=');

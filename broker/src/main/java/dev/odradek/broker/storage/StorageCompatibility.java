@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Refuses directories that this release cannot serve. Runs before the node joins the quorum and
-/// before it loads a log, and writes nothing, so that Apache Kafka can take the directories back.
+/// Rejects directories that this release cannot serve. Runs before the node joins the quorum or
+/// loads a log, and writes nothing, so that Apache Kafka can still use the directories.
 public final class StorageCompatibility {
     private static final Logger log = LoggerFactory.getLogger(StorageCompatibility.class);
 
@@ -81,7 +81,7 @@ public final class StorageCompatibility {
         if (!outline.tieredTopics().isEmpty()) {
             tiered = outline.tieredTopics()::contains;
         } else if (outline.features().isEmpty() && hasRemoteIndexCache(disk, config)) {
-            // The metadata directory is new, so the settings of the topics are not known yet.
+            // The metadata directory is new, so the topic configs are not known yet.
             tiered = _ -> true;
         } else {
             return;
@@ -93,8 +93,8 @@ public final class StorageCompatibility {
                     throw tieringRequired(found);
                 }
             } catch (IOException e) {
-                // Loading takes the directory offline.
-                log.warn("Searching {} for tiered logs failed: {}", directory, e.toString());
+                // Log loading will take the directory offline.
+                log.warn("Failed to search {} for tiered logs: {}", directory, e.toString());
             }
         }
     }

@@ -1,16 +1,16 @@
 package dev.odradek.broker.storage;
 
-/// Something about directories that people have to mend. The message is one line: which file, which
-/// values, what to do.
+/// A problem with the directories that the operator must fix. The message is one line that names
+/// the file, the values and the fix.
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// @param message one line, complete without the stack trace
+    /// @param message one line that is complete without the stack trace
     public StorageException(String message) {
         super(message, null, false, false);
     }
 
-    /// The message itself, which is never absent.
+    /// Returns the message, which is never null.
     public String line() {
         return String.valueOf(getMessage());
     }

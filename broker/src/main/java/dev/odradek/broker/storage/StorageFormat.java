@@ -28,25 +28,25 @@ import org.jspecify.annotations.Nullable;
 
 /// Formats the directories of a node. Source: Kafka Formatter.
 ///
-/// In each directory `meta.properties` comes last: what a crash leaves half done is not formatted,
-/// and is formatted anew.
+/// In each directory, `meta.properties` is written last, so a directory that a crash left
+/// incomplete counts as unformatted and is formatted again.
 public final class StorageFormat {
     private final Disk disk;
     private final Clock clock;
     private final PrintStream out;
 
-    /// @param out gets a line for each directory
+    /// @param out receives one line for each directory
     public StorageFormat(Disk disk, Clock clock, PrintStream out) {
         this.disk = disk;
         this.clock = clock;
         this.out = out;
     }
 
-    /// What is to be formatted and how.
+    /// The parameters of a format operation.
     ///
-    /// @param clusterId id of the cluster
-    /// @param voters the voters with which the cluster begins; null where they are found otherwise
-    /// @param ignoreFormatted leave directories alone that are formatted, rather than fail
+    /// @param clusterId the cluster ID
+    /// @param voters the initial voters; null if they are static or discovered later
+    /// @param ignoreFormatted whether to skip formatted directories instead of failing
     record Plan(
             BrokerConfig config,
             String clusterId,
@@ -59,10 +59,10 @@ public final class StorageFormat {
         }
     }
 
-    /// Formats a node that is its own only voter, with a new cluster id, unless any of its
-    /// directories is formatted, or cannot be used.
+    /// Formats a node as the only voter of a cluster with a new ID. Does nothing if any of its
+    /// directories is formatted or unusable.
     ///
-    /// @throws StorageException when it cannot be, with one line
+    /// @throws StorageException with a one-line message, if formatting fails
     public void quickStart(BrokerConfig config) throws IOException {
         NodeDirectories found = NodeDirectories.load(disk, NodeDirectories.of(config));
         if (isNew(found)) {
@@ -70,10 +70,10 @@ public final class StorageFormat {
         }
     }
 
-    /// Formats a node of a new cluster, whose voters are those that its settings name, or this node
-    /// alone where they name none.
+    /// Formats a node of a new cluster. The voters are those in its settings, or only this node if
+    /// the settings name none.
     ///
-    /// @throws StorageException when it cannot be, with one line
+    /// @throws StorageException with a one-line message, if formatting fails
     public void begin(BrokerConfig config, String clusterId) throws IOException {
         boolean alone = config.voters().isEmpty();
         run(
@@ -86,11 +86,11 @@ public final class StorageFormat {
                         false));
     }
 
-    /// Formats a node of a cluster whose settings name its voters, unless any of its directories is
-    /// formatted, or cannot be used.
+    /// Formats a node of a cluster whose voters are in its settings. Does nothing if any of its
+    /// directories is formatted or unusable.
     ///
-    /// @throws StorageException when it cannot be, or a directory is of another cluster, with one
-    ///   line
+    /// @throws StorageException with a one-line message, if formatting fails or a directory belongs
+    ///   to another cluster
     public void forCluster(BrokerConfig config, String clusterId) throws IOException {
         NodeDirectories found = NodeDirectories.load(disk, NodeDirectories.of(config));
         found.requireOneOwner(clusterId, config.nodeId());
@@ -100,10 +100,7 @@ public final class StorageFormat {
         boolean dynamicVoters = config.voters().isEmpty();
         if (dynamicVoters && config.isController()) {
             throw new StorageException(
-                    "Cannot format "
-                            + found.empty().getFirst()
-                            + ", for controller.quorum.voters does not say who begins the cluster:"
-                            + " set it, or format with kafka-storage.sh");
+                    "Cannot format " + found.empty().getFirst() + ", because controller.quorum.voters does not name the initial" + " voters: set it, or format with kafka-storage.sh");
         }
         boolean unstable = config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE);
         run(
@@ -126,8 +123,8 @@ public final class StorageFormat {
         return true;
     }
 
-    /// Data whose `meta.properties` was lost is no place for a new cluster; what a format left that
-    /// was broken off is.
+    /// Rejects a directory with data whose `meta.properties` was lost. The leftovers of an
+    /// interrupted format are allowed.
     private void requireEmpty(Path directory) throws IOException {
         if (!disk.exists(directory)) {
             return;
@@ -139,17 +136,13 @@ public final class StorageFormat {
                             || name.equals(NodeDirectories.METADATA_PARTITION);
             if (!ours && !name.equals("lost+found")) {
                 throw new StorageException(
-                        directory
-                                + " is not empty (it has "
-                                + name
-                                + ") and has no "
-                                + MetaProperties.FILE_NAME
-                                + ": move it away to begin anew, or restore that file");
+                        directory + " is not empty (it contains " + name + ") and has no " + MetaProperties.FILE_NAME + ": move the directory away to start a new cluster, or restore" + " that file");
             }
         }
     }
 
-    /// @throws StorageException when the directories cannot be formatted so, with one line
+    /// @throws StorageException with a one-line message, if the directories cannot be formatted as
+    ///   planned
     void run(Plan plan) throws IOException {
         if (!plan.credentials().isEmpty()
                 && !plan.features().metadataVersion().isScramSupported()) {
@@ -212,9 +205,7 @@ public final class StorageFormat {
             MetaProperties.of(plan.clusterId(), plan.config().nodeId(), id).write(disk, directory);
         } catch (AccessDeniedException _) {
             throw new StorageException(
-                    "Cannot format "
-                            + directory
-                            + ": permission denied; let the user who starts this node write there");
+                    "Cannot format " + directory + ": permission denied; grant write access to the user that runs" + " this node");
         } catch (IOException e) {
             throw new StorageException("Cannot format " + directory + ": " + e);
         }
@@ -231,7 +222,8 @@ public final class StorageFormat {
         return self == null ? "dynamic metadata directory" : "dynamic metadata voter directory";
     }
 
-    /// Features that are off, and `kraft.version`, which lives in control records, get no record.
+    /// Returns the bootstrap records. Disabled features get no record, and neither does
+    /// `kraft.version`, which is stored in control records.
     private static List<VersionedRecord> records(Plan plan) {
         List<VersionedRecord> records = new ArrayList<>();
         records.add(

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The command `info`: what is in the directories, and what is wrong with them. Source: Kafka
-/// StorageTool.infoCommand.
+/// The `info` command, which reports the content of the directories and their problems. Source:
+/// Kafka StorageTool.infoCommand.
 final class StorageReport {
     private final List<String> found = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
@@ -21,8 +21,8 @@ final class StorageReport {
 
     private StorageReport() {}
 
-    /// @param directories in their order
-    /// @return the exit status: 0, or 1 when there are problems
+    /// @param directories the directories, in the order in which to report them
+    /// @return the exit status: 0, or 1 if there are problems
     static int print(Disk disk, List<Path> directories, PrintStream out) {
         var report = new StorageReport();
         directories.forEach(directory -> report.look(disk, directory));

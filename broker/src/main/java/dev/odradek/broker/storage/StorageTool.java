@@ -32,8 +32,8 @@ import net.sourceforge.argparse4j.inf.Subparsers;
 import net.sourceforge.argparse4j.internal.HelpScreenException;
 import org.jspecify.annotations.Nullable;
 
-/// `kafka-storage.sh`. Exit status: 0; 1 when something is wrong, with one line on standard error
-/// that says what. Source: Kafka StorageTool.
+/// `kafka-storage.sh`. The exit status is 0 on success, or 1 on failure, with a one-line error on
+/// standard error. Source: Kafka StorageTool.
 public final class StorageTool {
     private static final String COMMAND = "command";
 
@@ -58,7 +58,7 @@ public final class StorageTool {
         try {
             return new StorageTool(disk, out).run(parser.parseArgs(args.toArray(String[]::new)));
         } catch (HelpScreenException _) {
-            // The parser has printed it.
+            // The parser has already printed the help.
             return 0;
         } catch (ArgumentParserException e) {
             if (e.getParser().equals(parser)) {
@@ -75,75 +75,68 @@ public final class StorageTool {
         return 1;
     }
 
-    /// The parser of Kafka's own tool, so that abbreviations, `@file`, errors and help are the
-    /// same.
+    /// Uses the same parser library as Kafka's tool, so that abbreviations, `@file`, errors and
+    /// help behave the same.
     private static ArgumentParser parser() {
         ArgumentParser parser =
                 ArgumentParsers.newArgumentParser("kafka-storage", true, "-", "@")
                         .description(
-                                "Formats the directories of a node, and says what is in them.");
+                                "Formats the storage directories of a node, and reports their" + " content.");
         Subparsers commands = parser.addSubparsers().dest(COMMAND);
-        addConfig(commands.addParser("info").help("say what is in the directories of a node"));
+        addConfig(commands.addParser("info").help("show information about the directories of a node"));
         addFormat(commands.addParser("format").help("format the directories of a node"));
         addRelease(
-                commands.addParser("version-mapping").help("print the features of a release"),
-                "release whose features to print");
+                commands.addParser("version-mapping").help("print the feature levels of a release"),
+                "release whose feature levels to print");
         addFeature(
                         commands.addParser("feature-dependencies")
-                                .help("print what levels of features need"))
+                                .help("print the dependencies of feature levels"))
                 .required(true);
-        commands.addParser("random-uuid").help("print a new id for a cluster");
+        commands.addParser("random-uuid").help("print a new cluster ID");
         return parser;
     }
 
     private static void addFormat(Subparser format) {
         addConfig(format);
-        format.addArgument("--cluster-id", "-t").required(true).help("id of the cluster");
+        format.addArgument("--cluster-id", "-t").required(true).help("the cluster ID");
         format.addArgument("--add-scram", "-S")
                 .action(Arguments.append())
                 .setDefault(new ArrayList<>())
                 .help(
-                        "a credential, as SCRAM-SHA-256=[name=alice,password=alice-secret] or"
-                                + " SCRAM-SHA-512=[name=alice,iterations=8192,salt=N3E=,saltedpassword=YCE=]");
+                        "a SCRAM credential to add, such as" + " SCRAM-SHA-256=[name=alice,password=alice-secret] or" + " SCRAM-SHA-512=[name=alice,iterations=8192,salt=N3E=,saltedpassword=YCE=]");
         format.addArgument("--ignore-formatted", "-g")
                 .action(Arguments.storeTrue())
-                .help("leave formatted directories alone and format the others");
-        addRelease(format, "release whose features to begin with");
+                .help("skip formatted directories and format the others");
+        addRelease(format, "release that determines the initial feature levels");
         addFeature(format);
         MutuallyExclusiveGroup voters = format.addMutuallyExclusiveGroup();
         voters.addArgument("--standalone", "-s")
                 .action(Arguments.storeTrue())
                 .help(
-                        "begin with this controller as the only voter; controller.quorum.voters must"
-                                + " be empty");
+                        "start with this controller as the only voter; controller.quorum.voters" + " must be empty");
         voters.addArgument("--no-initial-controllers", "-N")
                 .action(Arguments.storeTrue())
-                .help("begin without saying who the voters are");
+                .help("format without initial voters, to join an existing quorum");
         voters.addArgument("--initial-controllers", "-I")
                 .help(
-                        "begin with these voters, as id@host:port:directory,...; the same on every"
-                                + " node");
+                        "the initial voters, as id@host:port:directory,...; must be the same on" + " every node");
     }
 
     private static void addConfig(Subparser command) {
-        command.addArgument("--config", "-c").required(true).help("properties file of the node");
+        command.addArgument("--config", "-c").required(true).help("the properties file of the node");
     }
 
     private static void addRelease(Subparser command, String help) {
         command.addArgument("--release-version", "-r")
                 .help(
-                        "%s, from %s; by default %s"
-                                .formatted(
-                                        help,
-                                        MetadataVersion.MINIMUM,
-                                        MetadataVersion.LATEST_PRODUCTION));
+                        "%s, %s or later; the default is %s".formatted(help, MetadataVersion.MINIMUM, MetadataVersion.LATEST_PRODUCTION));
     }
 
     private static Argument addFeature(Subparser command) {
         return command.addArgument("--feature", "-f")
                 .action(Arguments.append())
                 .setDefault(new ArrayList<>())
-                .help("level of one feature, as group.version=1");
+                .help("the level of one feature, such as group.version=1");
     }
 
     private int run(Namespace options) throws IOException {

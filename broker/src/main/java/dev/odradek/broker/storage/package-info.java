@@ -1,12 +1,12 @@
-/// The storage tool, `kafka-storage.sh`: formats the directories of a node and says what is in
-/// them; and what a node checks about its directories before it starts.
+/// The storage tool, `kafka-storage.sh`, which formats the directories of a node and reports their
+/// content, and the directory checks that a node runs at startup.
 ///
-/// Files it writes: `meta.properties` and `bootstrap.checkpoint` in each directory, and in the
-/// metadata directory of a cluster with dynamic voters
-/// `__cluster_metadata-0/00000000000000000000-0000000000.checkpoint`. All are byte for byte what
-/// Apache Kafka writes, but for the date in `meta.properties`.
+/// Files written: `meta.properties` and `bootstrap.checkpoint` in each directory, and
+/// `__cluster_metadata-0/00000000000000000000-0000000000.checkpoint` in the metadata directory of a
+/// cluster with dynamic voters. All are byte for byte what Apache Kafka writes, except for the date
+/// in `meta.properties`.
 ///
-/// Threads: one, the tool's or the node's while it starts.
+/// Threads: a single thread, either the tool's or the node's startup thread.
 @NullMarked
 package dev.odradek.broker.storage;
 

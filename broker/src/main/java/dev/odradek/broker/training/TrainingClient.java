@@ -15,7 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/// One connection to the node, one request at a time, each at its newest final version.
+/// A connection to the node that sends one request at a time, each at its latest stable version.
 final class TrainingClient implements AutoCloseable {
     private static final int WAIT_MS = 10_000;
 
@@ -23,7 +23,7 @@ final class TrainingClient implements AutoCloseable {
     private final DataInputStream in;
     private int correlationId;
 
-    /// @param port on the loopback address
+    /// @param port a port on the loopback address
     TrainingClient(int port) throws IOException {
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), WAIT_MS);
         socket.setSoTimeout(WAIT_MS);
@@ -31,7 +31,7 @@ final class TrainingClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /// Sends `request` and waits for its answer.
+    /// Sends `request` and waits for its response.
     <Q extends Message, R extends Message> R call(Api<Q, R> api, Q request) throws IOException {
         short version = api.highestStableVersion();
         var header =
@@ -52,7 +52,7 @@ final class TrainingClient implements AutoCloseable {
         var reader = new MessageReader(Unpooled.wrappedBuffer(answer));
         int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
         if (answered != correlationId) {
-            throw new IOException("answer to " + answered + " instead of " + correlationId);
+            throw new IOException("Received a response with correlation ID " + answered + " instead of " + correlationId);
         }
         return api.readResponse(reader, version);
     }

@@ -8,16 +8,16 @@ import java.util.Arrays;
 import java.util.List;
 import kafka.Kafka;
 
-/// Lives the small life: `TrainingRun <directory> [<command>...]`. The process ends by itself, with
-/// status 0 when all of it went through and 1 otherwise.
+/// Runs the training: `TrainingRun <directory> [<command>...]`. The process exits on its own, with
+/// status 0 on success and 1 otherwise.
 public final class TrainingRun {
     private static final int ROUNDS = 300;
 
     private TrainingRun() {}
 
-    /// @param args an empty or absent directory for the node's data, and a command that uses the
-    ///   node in place of the traffic from here; its last argument will be the node's address
-    @SuppressWarnings("SystemOut") // its output is the build's, not a node's log
+    /// @param args an empty or absent directory for the node's data, optionally followed by a
+    ///   command that replaces the built-in traffic; the node's address is appended to that command
+    @SuppressWarnings("SystemOut") // the output belongs to the build, not to a node's log
     public static void main(String[] args) {
         int status = 0;
         try {
@@ -38,7 +38,7 @@ public final class TrainingRun {
                         "--override=offsets.topic.num.partitions=2",
                         "--override=odradek.http.port=" + httpPort,
                     });
-            // The node serves now, on threads of its own.
+            // The node is now serving on its own threads.
             if (args.length > 1) {
                 status = run(Arrays.asList(args).subList(1, args.length), port);
             } else {
@@ -61,7 +61,7 @@ public final class TrainingRun {
         return new ProcessBuilder(line).inheritIO().start().waitFor();
     }
 
-    /// All at a time, since a port that was given back may be given again.
+    /// Reserves all ports at the same time, because a released port may be assigned again.
     private static List<Integer> freePorts() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var first = new ServerSocket(0, 1, loopback);

@@ -29,8 +29,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What a stock producer and a stock consumer of one topic ask of a node, in their order. Answers
-/// are looked at only as far as the next request needs them: whether they are right is for tests.
+/// Sends the requests that a standard producer and consumer of one topic send, in the same order.
+/// Responses are only inspected as far as the next request needs them; tests check their
+/// correctness.
 final class TrainingTraffic {
     private static final String TOPIC = "training";
     private static final String GROUP = "training";
@@ -45,7 +46,7 @@ final class TrainingTraffic {
     private final TrainingClient client;
     private final int rounds;
 
-    /// @param rounds how often a batch is produced and fetched, at least 1
+    /// @param rounds the number of batches to produce and fetch, at least 1
     TrainingTraffic(TrainingClient client, int rounds) {
         this.client = client;
         this.rounds = rounds;
@@ -91,7 +92,7 @@ final class TrainingTraffic {
                 return topic.topicId();
             }
         }
-        throw new IOException("the topic does not come into being");
+        throw new IOException("The training topic was not created");
     }
 
     private void produceAndFetch(Uuid topicId) throws IOException {
@@ -102,7 +103,7 @@ final class TrainingTraffic {
         var codecs = Compression.values();
         long offset = 0;
         for (int round = 0; round < rounds; round++) {
-            // Most of what a node gets is plain or in a fast codec.
+            // Most batches that a node receives are uncompressed or use a fast codec.
             Codec codec = Codec.of(codecs[round % 8 < codecs.length ? round % 8 : 0]);
             ByteBuf batch = batch(codec, producer.producerId(), producer.producerEpoch(), round);
             client.call(

@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What Prometheus, a health check and a browser ask of a node's HTTP port. It uses no HTTP client:
-/// the classes of one would be loaded by every start.
+/// Sends the requests that Prometheus, a health check and a browser send to a node's HTTP port. It
+/// uses no HTTP client library, because every startup would then load that library's classes.
 final class TrainingVisit {
     private static final int WAIT_MS = 10_000;
     private static final String SUCCESS = "HTTP/1.1 200";
@@ -24,7 +24,7 @@ final class TrainingVisit {
 
     private TrainingVisit() {}
 
-    /// @param port on the loopback address
+    /// @param port a port on the loopback address
     static void make(int port) throws IOException {
         for (String path : PATHS) {
             read(port, path);
@@ -36,13 +36,13 @@ final class TrainingVisit {
             socket.setSoTimeout(WAIT_MS);
             String request =
                     "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\n";
-            // The first keeps the connection, as those of real visitors do.
+            // The first request keeps the connection alive, as real clients do.
             String both = request + "\r\n" + request + "Connection: close\r\n\r\n";
             socket.getOutputStream().write(both.getBytes(StandardCharsets.US_ASCII));
             var in = socket.getInputStream();
             var status = new String(in.readNBytes(SUCCESS.length()), StandardCharsets.US_ASCII);
             if (!status.equals(SUCCESS)) {
-                throw new IOException(path + " was answered with " + status);
+                throw new IOException("The request for " + path + " failed with " + status);
             }
             in.transferTo(OutputStream.nullOutputStream());
         }

@@ -1,10 +1,10 @@
-/// A node's life in small, once after the build: start, the requests that stock clients send, stop.
-/// The JVM that lives through it writes down what it loaded, linked and compiled (its ahead-of-time
-/// cache), and later nodes begin with that. Nothing here runs in a node that serves.
+/// A short run of a node, once after the build: startup, the requests that standard clients send,
+/// and shutdown. The JVM records what it loaded, linked and compiled in its ahead-of-time cache,
+/// from which later nodes start. Nothing in this package runs in a production node.
 ///
-/// Owns no files but the directory it is given, which it fills as a node does.
+/// Files: only the given directory, which is used as a node's data directory.
 ///
-/// Threads: the traffic is sent by the main thread, over blocking sockets.
+/// Threads: the main thread sends the traffic over blocking sockets.
 @NullMarked
 package dev.odradek.broker.training;
 
